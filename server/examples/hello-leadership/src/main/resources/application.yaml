@@ -1,9 +1,7 @@
 # By default, the group has three fixed members, and needs no database.
 spring:
   config.activate.on-profile: "!database"
-  autoconfigure.exclude:
-    - org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration
-    - org.springframework.boot.autoconfigure.jdbc.DataSourceAutoConfiguration # its name in Spring Boot 3
+  autoconfigure.exclude: org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration
 reactor-raft:
   members: n1=localhost:7001,n2=localhost:7002,n3=localhost:7003
   data-dir: data/${reactor-raft.id}

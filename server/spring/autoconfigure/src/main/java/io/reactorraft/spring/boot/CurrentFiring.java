@@ -30,12 +30,7 @@ public final class CurrentFiring {
 
     /** Runs a job on this thread with the given firing, for tests. The group does not record the run. */
     public static void runWith(Firing firing, Runnable job) {
-        Runnable leave = ThreadFiring.enter(firing);
-        try {
-            job.run();
-        } finally {
-            leave.run();
-        }
+        ThreadFiring.of(firing).run(job);
     }
 
     /** Like {@link #runWith}, for a job that returns a publisher. The job is called for each subscription. */

@@ -201,7 +201,7 @@ public class RaftAutoConfiguration {
         return new ApplicationStore(beans, environment);
     }
 
-    /** An application on Spring Boot 4 that lacks the last annotation has no migrations either. */
+    /** An application that lacks the last annotation has no migrations either. */
     @Bean(Migrations.BEAN)
     @Lazy
     @DependsOnDatabaseInitialization

@@ -23,7 +23,6 @@ import io.reactorraft.spring.boot.internal.runs.Interruptions;
 import java.time.Duration;
 import java.util.Optional;
 import org.springframework.beans.factory.ListableBeanFactory;
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -33,7 +32,6 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.scheduling.TaskScheduler;
-import reactor.core.publisher.Mono;
 
 /** Has the group remember the scheduled {@code @LeaderOnly} methods, and has the node wait for running methods. */
 @AutoConfiguration(after = {RaftAutoConfiguration.class, RaftCoordinationAutoConfiguration.class})
@@ -108,38 +106,14 @@ public class RaftJobsAutoConfiguration {
         /** Lazy, because only an application with {@code @EnableScheduling} and such a method needs it. */
         @Bean(LeaderOnlyProcessor.MEMORY)
         @Lazy
-        RememberedJobs raftRememberedJobs(
-                Coordination coordination,
-                Instance instance,
-                LeaderOnlyProcessor leaderOnly,
-                ObjectProvider<RaftNode<?, ?>> node,
-                ListableBeanFactory beans) {
-            Mono<Boolean> remembers = Mono.defer(() -> coordination.admin().remembersJobs());
-            RaftNode<?, ?> member = node.getIfUnique();
+        RememberedJobs raftRememberedJobs(LeaderOnlyProcessor leaderOnly, ListableBeanFactory beans) {
             return new RememberedJobs(
                     beans.getBean(RunningJobs.class),
                     leaderOnly.guards(),
-                    member == null
-                            ? remembers
-                            : lacksThePart(member).flatMap(lacks -> lacks ? Mono.just(false) : remembers),
-                    instance.form() == Form.FIXED,
                     Interruptions.of(
                             beans.getBeanProvider(TaskScheduler.class).stream(),
                             beans.getBean(Shutdown.class)::hasBegun,
                             beans.getBean(Runner.class)::isPastItsPhase));
-        }
-
-        /** While members lack the part, the coordination can answer nothing. The read keeps a replica that is behind from saying so. */
-        private static Mono<Boolean> lacksThePart(RaftNode<?, ?> node) {
-            return Mono.defer(
-                    () -> isHeldUp(node) ? node.read(() -> true).map(caughtUp -> isHeldUp(node)) : Mono.just(false));
-        }
-
-        private static boolean isHeldUp(RaftNode<?, ?> node) {
-            return node.status().parts().stream()
-                    .anyMatch(part -> part.name().equals(RaftCoordinationAutoConfiguration.PART)
-                            && part.version() == 0
-                            && !part.heldUpBy().isEmpty());
         }
     }
 }

@@ -64,8 +64,8 @@ import org.springframework.util.StringUtils;
  * once a minute, and whenever the map is full.
  *
  * <p>The starter registers its provider after all configuration classes, so {@code @ConditionalOnBean} does not see it.
- * A {@code @Primary} bean can inject and wrap it as an {@link ExtensibleLockProvider}. ShedLock 6 and early versions of
- * ShedLock 7 ignore {@code @Primary}, so select your bean there with {@code @LockProviderToUse}.
+ * A {@code @Primary} bean can inject and wrap it as an {@link ExtensibleLockProvider}. If your ShedLock ignores
+ * {@code @Primary}, select your bean with {@code @LockProviderToUse}.
  */
 public final class RaftLockProvider implements ExtensibleLockProvider {
     /** The default of Spring Boot. */

@@ -1,5 +1,5 @@
 /**
- * Auto-configuration of a Raft node, or of a client of servers, for Spring Boot 3.5 and 4. This package has the types
+ * Auto-configuration of a Raft node, or of a client of servers, for Spring Boot. This package has the types
  * that applications name, and the definitions of all beans. The work is done below {@code internal}.
  *
  * <p>Begin with {@code RaftAutoConfiguration} for a node, {@code RaftClientAutoConfiguration} for a client, and
@@ -81,9 +81,8 @@
  *     signalling them, so the run of a job would never end. See {@code RunOutcomesTest}.
  * <li>{@code SelfCalls} and {@code ThisFlow} scan bytecode for calls on {@code this}. Such a call of a
  *     {@code @LeaderOnly} method bypasses the proxy, so the startup fails. See {@code LeaderOnlyRefusalsTest}.
- * <li>{@code RaftEvents} asks {@code ServerSentEvent} whether Spring writes a blank after {@code data:}, and reads the
- *     application context from an attribute of an MVC request. A browser removes one blank from each line. A stream
- *     must end before the web server stops. See {@code RaftEventsTest} and {@code MvcHandlerTest}.
+ * <li>{@code RaftEvents} reads the application context from an attribute of an MVC request. A stream must end
+ *     before the web server stops. See {@code RaftEventsTest} and {@code MvcHandlerTest}.
  * <li>{@code EarlyProxies} registers itself as the last bean post-processor, and unwraps proxies. In a circular
  *     reference, Spring would schedule the bean without its proxy, and the job would run on every instance. See
  *     {@code CircularReferenceTest}.
@@ -101,18 +100,9 @@
  * <li>{@code JdbcSource} and {@code R2dbcSource} remove Spring's wrappers from a {@code DataSource} or a
  *     {@code ConnectionFactory}. The SQL statements of database discovery must bypass the application's transactions
  *     and connection pool. See {@code SourcesTest}.
- * <li>{@code DistributedLocks} looks up the interface {@code DistributedLock} by its name, and implements it at run
- *     time. Only Spring Integration 7 has that interface. See {@code IntegrationLocksTest} and
- *     {@code DistributedLockTest}.
- * <li>{@code RSocketStrategiesFilter} excludes Spring Boot 3's RSocket auto-configurations by their package name. They
- *     fail the startup of an application that has Jackson but not Spring Web. See {@code RSocketStrategiesFilterTest}.
  * <li>{@code Library} reads the version of a library from the file name of its jar. If a library is too old, the
  *     startup fails with a clear message. See {@code LibraryTest}, with sample paths.
  * </ul>
- *
- * <p>These tests run on the oldest and the newest supported Spring Boot, except {@code ScheduledJobTest},
- * {@code ReflectionOnSpringTest} and {@code DistributedLockTest}. Those three are in the module {@code starter}, which
- * is tested with the newest version only.
  */
 @NullMarked
 package io.reactorraft.spring.boot;

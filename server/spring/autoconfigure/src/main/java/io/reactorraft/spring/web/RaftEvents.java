@@ -54,11 +54,6 @@ public final class RaftEvents {
 
     private static final Duration RECONNECT_DELAY = Duration.ofSeconds(1);
     private static final Pattern CARRIAGE_RETURN = Pattern.compile("\r\n?");
-    private static final Pattern LEADING_BLANK = Pattern.compile("(?md)^ ");
-
-    /** A browser removes one blank after {@code data:}, and Spring writes none before version 7.1. */
-    private static final boolean SPRING_WRITES_BLANK =
-            ServerSentEvent.builder("").build().format().endsWith(" ");
 
     /** The attribute of a request in which MVC keeps its application context. */
     private static final String MVC_CONTEXT = "org.springframework.web.servlet.DispatcherServlet.CONTEXT";
@@ -170,7 +165,6 @@ public final class RaftEvents {
 
     /** Spring writes a {@code String} as it is. A browser ends a line at a carriage return, so the rest could forge an event. */
     private static String asData(String text) {
-        String lines = CARRIAGE_RETURN.matcher(text).replaceAll("\n");
-        return SPRING_WRITES_BLANK ? lines : LEADING_BLANK.matcher(lines).replaceAll("  ");
+        return CARRIAGE_RETURN.matcher(text).replaceAll("\n");
     }
 }

@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -327,8 +328,8 @@ class DiscoveryTest {
         Pod voter = start(lost);
         voter.node.ready().block(Soon.LIMIT);
         voter.raft.map("limits", Codec.int64()).put("orders", 7L).block(Soon.LIMIT);
-        long fence =
-                voter.raft.lock("stock").hold(grant -> Mono.just(grant.fence())).block(Soon.LIMIT);
+        long fence = Objects.requireNonNull(
+                voter.raft.lock("stock").hold(grant -> Mono.just(grant.fence())).block(Soon.LIMIT));
         Pod survivor = start(network.freeAddress());
         long term = survivor.node.status().leadership().term();
 
@@ -341,10 +342,10 @@ class DiscoveryTest {
         assertThat(survivor.witness.groups.get(1).origin()).isEqualTo(GroupBegan.Origin.SURVIVOR);
         Soon.until("the meter", () -> survivor.bootstraps("from.survivor") == 1);
         assertThat(survivor.node.status().leadership().term()).isGreaterThan(term);
-        assertThat(survivor.raft
-                        .map("limits", Codec.int64())
-                        .get("orders")
-                        .block(Soon.LIMIT)
+        assertThat(Objects.requireNonNull(survivor.raft
+                                .map("limits", Codec.int64())
+                                .get("orders")
+                                .block(Soon.LIMIT))
                         .value())
                 .isEqualTo(7);
         assertThat(survivor.raft

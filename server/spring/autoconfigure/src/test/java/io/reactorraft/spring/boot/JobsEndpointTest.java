@@ -13,6 +13,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.WebApplicationType;
@@ -59,7 +60,8 @@ class JobsEndpointTest {
     /** Joins the other auto-configurations, and is sorted with them. */
     static class WebServer extends AutoConfigurationImportSelector {
         @Override
-        protected List<String> getCandidateConfigurations(AnnotationMetadata application, AnnotationAttributes none) {
+        protected List<String> getCandidateConfigurations(
+                AnnotationMetadata application, @Nullable AnnotationAttributes none) {
             return Stream.of(
                             NettyReactiveWebServerAutoConfiguration.class,
                             HttpHandlerAutoConfiguration.class,

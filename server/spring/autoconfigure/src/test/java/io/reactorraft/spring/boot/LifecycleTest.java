@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -168,7 +169,8 @@ class LifecycleTest {
         String[] properties = properties();
         LoggingSystem levels = LoggingSystem.get(getClass().getClassLoader());
         run(Member.class, properties).close();
-        assertThat(levels.getLoggerConfiguration("net.openhft.affinity").getEffectiveLevel())
+        assertThat(Objects.requireNonNull(levels.getLoggerConfiguration("net.openhft.affinity"))
+                        .getEffectiveLevel())
                 .isEqualTo(LogLevel.ERROR);
         new SpringApplicationBuilder(Member.class)
                 .web(WebApplicationType.NONE)

@@ -52,7 +52,7 @@ class OtherBeansTest {
     static class LastLocks {
         @Bean
         @ConditionalOnMissingBean
-        LockRegistry ownRegistry() {
+        LockRegistry<?> ownRegistry() {
             return new DefaultLockRegistry();
         }
 

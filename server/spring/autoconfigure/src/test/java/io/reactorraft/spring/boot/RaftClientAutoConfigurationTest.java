@@ -18,6 +18,7 @@ import io.reactorraft.spring.boot.internal.lifecycle.LeadershipStreams;
 import io.reactorraft.testkit.TestRaft;
 import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.junit.jupiter.api.Test;
@@ -123,8 +124,8 @@ class RaftClientAutoConfigurationTest {
                     .withBean(Coordination.class, () -> coordination)
                     .run(context -> {
                         ApplicationLeadership leadership = context.getBean(ApplicationLeadership.class);
-                        Leadership first =
-                                leadership.changes().filter(Leadership::leading).blockFirst(Soon.LIMIT);
+                        Leadership first = Objects.requireNonNull(
+                                leadership.changes().filter(Leadership::leading).blockFirst(Soon.LIMIT));
                         assertThat(first.term())
                                 .isEqualTo(coordination
                                         .leadership(ApplicationLeadership.NAME)

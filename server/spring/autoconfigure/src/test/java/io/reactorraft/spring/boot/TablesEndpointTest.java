@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -92,7 +93,8 @@ class TablesEndpointTest {
 
     static class Health extends JobsEndpointTest.WebServer {
         @Override
-        protected List<String> getCandidateConfigurations(AnnotationMetadata application, AnnotationAttributes none) {
+        protected List<String> getCandidateConfigurations(
+                AnnotationMetadata application, @Nullable AnnotationAttributes none) {
             return List.of(RaftHealthAutoConfiguration.class.getName());
         }
     }

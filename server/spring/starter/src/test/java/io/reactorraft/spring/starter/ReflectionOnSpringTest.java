@@ -11,7 +11,7 @@ import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
-/** The starter reads a private field by name, and would miss a rename in silence. This test has the newest Spring. */
+/** The starter reads a private field by name, and would miss a rename in silence. */
 class ReflectionOnSpringTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})

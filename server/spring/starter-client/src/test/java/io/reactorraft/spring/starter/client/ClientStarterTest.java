@@ -28,6 +28,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Import;
@@ -180,11 +182,9 @@ class ClientStarterTest {
         held.orElseThrow().unlock();
     }
 
-    /** By reflection, since Spring Boot 3 and 4 have their health in different packages. */
-    private static void showsHealthAndMeters(ApplicationContext leader) throws ReflectiveOperationException {
-        Object indicator = leader.getBean("raftHealthIndicator");
-        Object health =
-                indicator.getClass().getInterfaces()[0].getMethod("health").invoke(indicator);
+    private static void showsHealthAndMeters(ApplicationContext leader) {
+        Health health =
+                leader.getBean("raftHealthIndicator", HealthIndicator.class).health();
         assertThat(health).asString().startsWith("UP").contains("serversLeader=n1");
         MeterRegistry meters = leader.getBean(MeterRegistry.class);
         assertThat(meters.get("raft.is.leader").gauge().value()).isEqualTo(1);

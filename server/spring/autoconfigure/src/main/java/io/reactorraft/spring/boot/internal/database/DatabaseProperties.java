@@ -24,7 +24,7 @@ public record DatabaseProperties(
     static final String INITIALIZE = "reactor-raft.discovery.initialize-schema";
 
     /**
-     * Says in which databases the starter creates the table. Spring Boot has such an enum too, but Spring Boot 4 keeps
+     * Says in which databases the starter creates the table. Spring Boot has such an enum too, but keeps
      * it in a module that an application may lack.
      */
     enum Initialization {

@@ -80,7 +80,7 @@ final class R2dbcSource {
     }
 
     /**
-     * Reads Spring Boot's connection options. This is a separate class, because Spring Boot 4 keeps the options in a
+     * Reads Spring Boot's connection options. This is a separate class, because Spring Boot keeps the options in a
      * module that an application may lack.
      */
     private static final class Options {

@@ -79,8 +79,9 @@ public final class GroupEvents implements SmartLifecycle {
     }
 
     /**
-     * Keeps Spring 7 from pausing this bean with a cached test context. A restart would publish the same group again.
+     * Keeps Spring from pausing this bean with a cached test context. A restart would publish the same group again.
      */
+    @Override
     public boolean isPauseable() {
         return false;
     }

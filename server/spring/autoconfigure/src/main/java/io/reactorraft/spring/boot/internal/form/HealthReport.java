@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The health of a node or a client, for the health contributors of Spring Boot 3 and 4. */
+/** The health of a node or a client, also in an application without the health module of Spring Boot. */
 public record HealthReport(Status status, Map<String, Object> details) {
 
     /** The worst status of these runners, with its reason, and the details of all. */

@@ -73,7 +73,8 @@ public abstract class Runner implements SmartLifecycle, DisposableBean {
         return Integer.MIN_VALUE;
     }
 
-    /** For Spring 7, which pauses the contexts of tests: a node, a client or a host cannot start a second time. */
+    /** Spring pauses the contexts of tests, but a node, a client or a host cannot start a second time. */
+    @Override
     public boolean isPauseable() {
         return false;
     }

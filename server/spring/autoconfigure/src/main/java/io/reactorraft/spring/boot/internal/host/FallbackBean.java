@@ -16,6 +16,7 @@ import org.springframework.beans.factory.support.RootBeanDefinition;
 /**
  * Defines a bean for another library, once all configurations are read and none of them has such a bean. An auto-configuration cannot wait
  * that long: a later one with {@code @ConditionalOnMissingBean} would lose to it, and old and new locks do not exclude each other.
+ * Spring's {@code @Fallback} does not help, since that condition also sees such a bean.
  *
  * @param name of the bean
  * @param offered the class of the bean, whose constructor is autowired

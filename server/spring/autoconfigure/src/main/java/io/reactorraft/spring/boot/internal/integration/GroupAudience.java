@@ -102,8 +102,8 @@ public final class GroupAudience implements ApplicationListener<AbstractLeaderEv
     private boolean hasListenersOfElections(Context group) {
         List<?> ofAllEvents = listeners.listenersOf(new Unrelated(this));
         return Stream.of(
-                        new OnGrantedEvent(this, group, group.getRole()),
-                        new OnRevokedEvent(this, group, group.getRole()))
+                        new OnGrantedEvent(this, group, Objects.requireNonNull(group.getRole())),
+                        new OnRevokedEvent(this, group, Objects.requireNonNull(group.getRole())))
                 .flatMap(event -> listeners.listenersOf(event).stream())
                 .anyMatch(each -> !ofAllEvents.contains(each)
                         && !(each instanceof SmartLifecycleRoleController || each instanceof GroupAudience));

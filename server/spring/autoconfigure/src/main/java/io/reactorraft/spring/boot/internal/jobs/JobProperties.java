@@ -9,12 +9,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * invalid value fails the start. The condition {@code OnJobMemory} reads the property {@code memory} by itself, because
  * conditions are evaluated before this bean exists.
  *
- * <p>With fixed members, the group starts to record a job when an instance that records runs first owns it, and runs no
- * firing that was missed before. If the job later moves to an instance that does not record runs, the group considers
- * that instance's firings missed, and runs the last of them again. That happens if you set {@code
- * reactor-raft.jobs.memory=false} and remove it within the job's {@code maxLateness}. It also happens if a leadership
- * returns during an upgrade to a member of 0.7 that depends on {@code reactor-raft-coordination} and lacks {@code
- * reactor-raft.jobs.memory=true}.
+ * <p>An instance with {@code memory=false} runs firings without claiming them. If a job moves from there to an instance
+ * that records runs, the group may consider those firings missed, and run the last of them again.
  *
  * @param memory Whether the group records the runs of scheduled @LeaderOnly methods, so that each firing runs once.
  *     False has the effect of remember = false on all of them.

@@ -6,7 +6,6 @@ import io.reactorraft.spring.boot.internal.leader.LeaderGuards;
 import io.reactorraft.spring.boot.internal.leader.LeaderOnlyMethods;
 import io.reactorraft.spring.boot.internal.leader.LeaderOnlyProcessor;
 import io.reactorraft.spring.boot.internal.leader.MarkedMethod;
-import io.reactorraft.spring.boot.internal.runs.ThreadLocals;
 import io.reactorraft.spring.boot.internal.schedules.JobOptions;
 import io.reactorraft.spring.boot.internal.schedules.JobRegistrar;
 import io.reactorraft.spring.boot.internal.schedules.ScheduledMethod;
@@ -41,7 +40,7 @@ public final class JobSchedulingProcessor extends ScheduledAnnotationBeanPostPro
     /**
      * The name of the bean that is being processed. A job's id needs it, but {@code processScheduled} is not given it.
      */
-    private final ThreadLocal<String> currentBeanName = new ThreadLocal<>();
+    private final ScopedValue<String> currentBeanName = ScopedValue.newInstance();
 
     private StringValueResolver resolver = text -> text;
     private @Nullable BeanFactory beans;
@@ -70,17 +69,13 @@ public final class JobSchedulingProcessor extends ScheduledAnnotationBeanPostPro
     @Override
     public Object postProcessAfterInitialization(Object bean, String beanName) {
         // Calls may nest, because an expression in an annotation may make another bean.
-        Runnable leave = ThreadLocals.enter(currentBeanName, beanName);
-        try {
-            return Objects.requireNonNull(super.postProcessAfterInitialization(bean, beanName));
-        } finally {
-            leave.run();
-        }
+        return ScopedValue.where(currentBeanName, beanName)
+                .call(() -> super.postProcessAfterInitialization(bean, beanName));
     }
 
     @Override
     protected void processScheduled(Scheduled scheduled, Method method, Object bean) {
-        String beanName = Objects.requireNonNull(currentBeanName.get());
+        String beanName = currentBeanName.get();
         Class<?> type = AopProxyUtils.ultimateTargetClass(bean);
         LeaderOnly annotation = LeaderOnlyMethods.annotationOf(method, type);
         registrar.read(
@@ -148,12 +143,6 @@ public final class JobSchedulingProcessor extends ScheduledAnnotationBeanPostPro
         }
         RecordableJobs.require(marked, beanName, all);
         return true;
-    }
-
-    /** Includes all beans with jobs, because Spring 6 does not recognize a bean whose tasks it got from a proxy. */
-    @Override
-    public boolean requiresDestruction(Object bean) {
-        return super.requiresDestruction(bean) || !registrar.jobsOf(bean).isEmpty();
     }
 
     @Override

@@ -15,12 +15,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.config.ScheduledTaskRegistrar;
-import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
@@ -29,10 +27,7 @@ import reactor.core.publisher.Sinks;
  * Turns each scheduled {@link io.reactorraft.spring.LeaderOnly} method into a job of the coordination, so that each
  * firing begins at most once and a missed firing is made up. {@link JobSchedulingProcessor} supplies the methods. This
  * class decides when this instance owns a job, on which scheduler the job runs, and when it ends. Then it hands the job
- * to {@link RunningJobs}.
- *
- * <p>Each job also has a plain timer, which runs the job during a rollout until all members can remember jobs.
- * Thread-safe.
+ * to {@link RunningJobs}. Thread-safe.
  */
 public final class RememberedJobs {
     /**
@@ -43,8 +38,6 @@ public final class RememberedJobs {
 
     private final RunningJobs jobs;
     private final LeaderGuards guards;
-    private final JobMemoryProbe memory;
-    private final boolean othersMayNotClaim;
     private final Interruptions interruptions;
 
     /** The schedulers, by the attribute {@code scheduler} of {@code @Scheduled}. */
@@ -65,23 +58,10 @@ public final class RememberedJobs {
         }
     }
 
-    /**
-     * Starts no job yet.
-     *
-     * @param remembers asks the group whether it remembers jobs, and never gives a stale false
-     * @param othersMayNotClaim whether other instances may have the memory switched off, as fixed members of
-     *     release 0.7 have by default
-     */
-    public RememberedJobs(
-            RunningJobs jobs,
-            LeaderGuards guards,
-            Mono<Boolean> remembers,
-            boolean othersMayNotClaim,
-            Interruptions interruptions) {
+    /** Starts no job yet. */
+    public RememberedJobs(RunningJobs jobs, LeaderGuards guards, Interruptions interruptions) {
         this.jobs = jobs;
         this.guards = guards;
-        this.memory = new JobMemoryProbe(remembers);
-        this.othersMayNotClaim = othersMayNotClaim;
         this.interruptions = interruptions;
     }
 
@@ -104,46 +84,20 @@ public final class RememberedJobs {
         Mono<Void> canRun = guards.ready().then(pool.works);
         Mono<Void> end =
                 Mono.firstWithSignal(leadership.closing(), method.handle().cancelled());
-        Mono<Void> mayRegister = mayRegister(campaign).takeUntilOther(end).cache();
-
-        // The plain timer runs the job until the group has the memory.
-        AtomicInteger timerRuns = new AtomicInteger();
-        Disposable timer = method.timer(scheduler, () -> runUnlessRemembered(method, leadership, timerRuns));
-        Mono<Void> remembered = memory.begun(leadership.closing());
-        remembered.or(end).doFinally(signal -> timer.dispose()).subscribe();
 
         // A job without a name follows the group's leader. Any other job follows its named leadership.
         Job owned = campaign == null
                 ? job.ownedWhile(leadsAndTakesCalls(leadership)).readyWhile(canRun.thenReturn(true))
                 : job.ownedBy(name)
                         .readyWhile(canRun.thenMany(guards.placement().fit(name)));
-        ThreadTurn.Place place = new ThreadTurn.Place(
-                pool.threads, leadership, interruptions, method.method(), () -> timerRuns.get() == 0);
+        ThreadTurn.Place place =
+                new ThreadTurn.Place(pool.threads, leadership, interruptions, method.method(), () -> true);
         JobWork work = work(job.id(), method, campaign, spring.getObservationRegistry());
-        guards.awaitAtShutdown(jobs.run(owned, place, () -> work, mayRegister, end));
+        guards.awaitAtShutdown(jobs.run(owned, place, () -> work, end));
         canRun.then(guards.placement().offering(name, job.id())).or(end).subscribe();
         if (campaign != null) {
             // Leave the campaign to the job, since the guard's own campaign would keep the leadership from moving.
-            Mono.when(remembered, mayRegister, canRun)
-                    .then(Mono.delay(OVERLAP))
-                    .then(campaign.leaveToJob())
-                    .or(end)
-                    .subscribe();
-        }
-    }
-
-    /**
-     * Runs a firing of the plain timer, unless the memory has begun and the firing will be claimed. So the group is
-     * asked at each firing. The counter keeps a claimed run from beginning beside the timer's last run.
-     */
-    private void runUnlessRemembered(ScheduledMethod method, HeldLeadership leadership, AtomicInteger timerRuns) {
-        timerRuns.incrementAndGet();
-        try {
-            if (leadership.isHeld() && memory.isMissing()) {
-                method.task().getRunnable().run();
-            }
-        } finally {
-            timerRuns.decrementAndGet();
+            canRun.then(Mono.delay(OVERLAP)).then(campaign.leaveToJob()).or(end).subscribe();
         }
     }
 
@@ -162,25 +116,6 @@ public final class RememberedJobs {
         }
         Flux<?> call = JobWork.logged(id, reactive.call());
         return new JobWork.Reactive(campaign == null ? JobWork.within(guards.terms()::guardRun, call) : call);
-    }
-
-    /**
-     * Completes when this instance may register the job in the group's memory. An owner whose memory is switched off
-     * runs firings without claiming them. If the group knew the job meanwhile, the next owner would run those firings
-     * again. So if there may be such owners, only an instance that has led registers the job.
-     */
-    private Mono<Void> mayRegister(@Nullable Campaign campaign) {
-        if (!othersMayNotClaim) {
-            return Mono.empty();
-        }
-        return campaign == null
-                ? guards.terms()
-                        .changes()
-                        .filter(Leadership::leading)
-                        .next()
-                        .switchIfEmpty(Mono.never())
-                        .then()
-                : campaign.hasLed();
     }
 
     /**

@@ -143,7 +143,6 @@ public final class RuntimeJobs implements RaftJobs, SmartLifecycle, DisposableBe
                 job.readyWhile(ready),
                 place,
                 () -> Objects.requireNonNull(latest.get()),
-                Mono.empty(),
                 end.asMono().or(place.calls().closing()));
         byId.put(job.id(), new Registration(job, latest, end, ended));
         if (guards != null) {
@@ -218,7 +217,7 @@ public final class RuntimeJobs implements RaftJobs, SmartLifecycle, DisposableBe
     }
 
     /**
-     * Suspends the jobs until the next start. Spring 7 also stops the context of a test while that context is unused.
+     * Suspends the jobs until the next start. Spring also stops the context of a test while that context is unused.
      */
     @Override
     public synchronized void stop() {

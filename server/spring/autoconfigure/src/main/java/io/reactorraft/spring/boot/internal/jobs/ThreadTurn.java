@@ -189,7 +189,7 @@ final class ThreadTurn implements JobTurn {
                 .doOnSubscribe(source -> subscription.update(source::cancel))
                 .contextWrite(Context.of(ClaimedRun.class, run));
         tasks.start(
-                run::enter,
+                run.scope(),
                 () -> work.subscribe(
                         nothing -> {},
                         error -> outcome.complete(Optional.of(orBrokenOff(error))),

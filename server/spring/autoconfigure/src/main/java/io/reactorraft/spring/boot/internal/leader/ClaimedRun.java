@@ -3,7 +3,6 @@ package io.reactorraft.spring.boot.internal.leader;
 import io.reactorraft.coordination.Firing;
 import io.reactorraft.coordination.internal.leadership.HeldLeadership;
 import io.reactorraft.spring.boot.internal.runs.ThreadFiring;
-import io.reactorraft.spring.boot.internal.runs.ThreadLocals;
 import java.lang.reflect.Method;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -23,12 +22,12 @@ import org.slf4j.LoggerFactory;
  *       the leadership, all its runs are aborted. A planned handover does not count, because it lets the runs end.
  * </ul>
  *
- * <p>{@code ThreadTurn} creates the run. It is in a thread-local variable while the job works, and in Reactor's context
+ * <p>{@code ThreadTurn} creates the run. It is in a scoped value while the job works, and in Reactor's context
  * for a returned publisher. Thread-safe.
  */
 public final class ClaimedRun {
     private static final Logger LOG = LoggerFactory.getLogger(ClaimedRun.class);
-    private static final ThreadLocal<ClaimedRun> CURRENT = new ThreadLocal<>();
+    private static final ScopedValue<ClaimedRun> CURRENT = ScopedValue.newInstance();
 
     private final Firing firing;
     private final @Nullable Method method;
@@ -46,7 +45,7 @@ public final class ClaimedRun {
 
     /** Returns the run for which this thread works, or null. */
     static @Nullable ClaimedRun current() {
-        return CURRENT.get();
+        return CURRENT.isBound() ? CURRENT.get() : null;
     }
 
     public Firing firing() {
@@ -75,20 +74,13 @@ public final class ClaimedRun {
         return isAborted.get() || calls.straySkips() != straySkipsBefore;
     }
 
-    /** Makes the calls of this thread count for this run, until the same thread runs the returned action. */
-    public Runnable enter() {
-        return ThreadLocals.enter(CURRENT, this);
+    /** Makes the calls count for this run, in the work that the result runs. */
+    public ScopedValue.Carrier scope() {
+        return ScopedValue.where(CURRENT, this);
     }
 
     /** Calls the body with this run and its firing set on the current thread. */
     public @Nullable Object call(Callable<@Nullable Object> body) throws Exception {
-        Runnable leaveRun = enter();
-        Runnable leaveFiring = ThreadFiring.enter(firing);
-        try {
-            return calls.run(body);
-        } finally {
-            leaveFiring.run();
-            leaveRun.run();
-        }
+        return ThreadFiring.of(firing).where(CURRENT, this).call(() -> calls.run(body));
     }
 }

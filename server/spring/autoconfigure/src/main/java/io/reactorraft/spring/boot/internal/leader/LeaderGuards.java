@@ -38,7 +38,7 @@ public final class LeaderGuards {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderGuards.class);
 
     /** The listener by which {@link #skips} observes the calls on its own thread. */
-    private static final ThreadLocal<CallListener> WATCHER = new ThreadLocal<>();
+    private static final ScopedValue<CallListener> WATCHER = ScopedValue.newInstance();
 
     private final LeadershipNames names;
     private final Supplier<@Nullable NamedLeaderships> library;
@@ -265,25 +265,20 @@ public final class LeaderGuards {
     /** Reports to the listeners that a call was let through or skipped. */
     public void called(Method method, boolean runs) {
         listener.called(method, runs);
-        CallListener watcher = WATCHER.get();
-        if (watcher != null) {
-            watcher.called(method, runs);
+        if (WATCHER.isBound()) {
+            WATCHER.get().called(method, runs);
         }
     }
 
     /** Runs the task, and returns whether a guard has skipped the task's call of the method. */
     public boolean skips(Method method, Runnable task) {
         AtomicReference<@Nullable Boolean> ran = new AtomicReference<>();
-        WATCHER.set((called, runs) -> {
+        CallListener watcher = (called, runs) -> {
             if (called.getName().equals(method.getName())) {
                 ran.compareAndSet(null, runs);
             }
-        });
-        try {
-            task.run();
-        } finally {
-            WATCHER.remove();
-        }
+        };
+        ScopedValue.where(WATCHER, watcher).run(task);
         return Boolean.FALSE.equals(ran.get());
     }
 

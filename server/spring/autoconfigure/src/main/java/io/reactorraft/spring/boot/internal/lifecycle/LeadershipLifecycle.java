@@ -40,7 +40,8 @@ public abstract class LeadershipLifecycle implements SmartLifecycle {
         return Integer.MAX_VALUE;
     }
 
-    /** For Spring 7, which pauses the contexts of tests: an instance does not campaign again after it has stopped. */
+    /** Spring pauses the contexts of tests, but an instance does not campaign again after it has stopped. */
+    @Override
     public boolean isPauseable() {
         return false;
     }

@@ -36,7 +36,7 @@ public final class NodeShutdown implements DisposableBean, ApplicationListener<C
         }
     }
 
-    /** A context that is only stopped destroys nothing. The event also comes from child contexts, and when Spring 7 pauses a context. */
+    /** A context that is only stopped destroys nothing. The event also comes from child contexts, and when Spring pauses a context. */
     @Override
     public void onApplicationEvent(ContextStoppedEvent event) {
         if (runners.stream().allMatch(Runner::isPastItsPhase)) {

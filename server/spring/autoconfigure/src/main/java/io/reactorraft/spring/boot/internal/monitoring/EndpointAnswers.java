@@ -47,11 +47,10 @@ final class EndpointAnswers {
     }
 
     static int status(Throwable failed) {
-        if (failed instanceof RaftException.Rejected || failed instanceof IllegalArgumentException) {
-            return UNPROCESSABLE;
-        }
-        return failed instanceof RaftException.OutcomeUnknown
-                ? UNKNOWN_OUTCOME
-                : WebEndpointResponse.STATUS_SERVICE_UNAVAILABLE;
+        return switch (failed) {
+            case RaftException.Rejected _, IllegalArgumentException _ -> UNPROCESSABLE;
+            case RaftException.OutcomeUnknown _ -> UNKNOWN_OUTCOME;
+            default -> WebEndpointResponse.STATUS_SERVICE_UNAVAILABLE;
+        };
     }
 }

@@ -40,7 +40,7 @@ public final class JobsEndpoint {
 
     /** {@code GET /actuator/raftjobs}. With {@code ?after=ID}, the list of jobs begins behind that id. */
     @ReadOperation
-    public WebEndpointResponse<Map<String, Object>> list(@org.springframework.lang.Nullable @Nullable String after) {
+    public WebEndpointResponse<Map<String, Object>> list(@Nullable String after) {
         CoordinationAdmin group = admin.get();
         return EndpointAnswers.await(Mono.zip(
                         after == null ? group.jobs() : group.jobsAfter(after),
@@ -60,8 +60,7 @@ public final class JobsEndpoint {
 
     /** For instance {@code POST /actuator/raftjobs/run} with {@code {"name": "invoices.send"}}. */
     @WriteOperation
-    public WebEndpointResponse<Map<String, Object>> act(
-            @Selector String action, String name, @org.springframework.lang.Nullable @Nullable String reason) {
+    public WebEndpointResponse<Map<String, Object>> act(@Selector String action, String name, @Nullable String reason) {
         if (!access.allowsWrites()) {
             return access.refusal();
         }

@@ -156,8 +156,7 @@ public final class RaftEndpoint {
 
     /** {@code POST /actuator/raft/snapshot} takes a snapshot of this node's state now, and {@code backup} writes a backup. */
     @WriteOperation
-    WebEndpointResponse<Map<String, Object>> act(
-            @Selector String action, @org.springframework.lang.Nullable @Nullable String reason) {
+    WebEndpointResponse<Map<String, Object>> act(@Selector String action, @Nullable String reason) {
         if (!access.allowsWrites()) {
             return access.refusal();
         }
@@ -180,9 +179,7 @@ public final class RaftEndpoint {
     /** For instance {@code POST /actuator/raft/leader/n2}, which hands leadership to n2, from any member. */
     @WriteOperation
     public WebEndpointResponse<Map<String, Object>> act(
-            @Selector String action,
-            @Selector String member,
-            @org.springframework.lang.Nullable @Nullable String reason) {
+            @Selector String action, @Selector String member, @Nullable String reason) {
         if (!access.allowsWrites()) {
             return access.refusal();
         }
@@ -203,10 +200,7 @@ public final class RaftEndpoint {
      */
     @WriteOperation
     WebEndpointResponse<Map<String, Object>> act(
-            @Selector String action,
-            @Selector String member,
-            @Selector String address,
-            @org.springframework.lang.Nullable @Nullable String reason) {
+            @Selector String action, @Selector String member, @Selector String address, @Nullable String reason) {
         if (!access.allowsWrites()) {
             return access.refusal();
         }

@@ -77,15 +77,11 @@ final class RowLines {
             throw new IllegalArgumentException("the key begins with [, but is no JSON array such as [\"acme\",\"7\"]");
         }
         return JSON.parseList(text).stream()
-                .map(component -> {
-                    if (component instanceof String
-                            || component instanceof Boolean
-                            || component instanceof Integer
-                            || component instanceof Long) {
-                        return component.toString();
-                    }
-                    throw new IllegalArgumentException(
-                            "a component of a key must be a string, a whole number or a boolean");
+                .map(component -> switch (component) {
+                    case String _, Boolean _, Integer _, Long _ -> component.toString();
+                    case null, default ->
+                        throw new IllegalArgumentException(
+                                "a component of a key must be a string, a whole number or a boolean");
                 })
                 .toList();
     }

@@ -75,8 +75,7 @@ public final class TablesEndpoint {
 
     /** {@code GET /actuator/rafttables/seats}. With {@code ?from=KEY}, the page begins at that key. Rows are users' data, so they need full access. */
     @ReadOperation
-    public WebEndpointResponse<?> rows(
-            @Selector String table, @org.springframework.lang.Nullable @Nullable String from) {
+    public WebEndpointResponse<?> rows(@Selector String table, @Nullable String from) {
         if (!access.allowsWrites()) {
             return access.refusal();
         }
@@ -105,10 +104,10 @@ public final class TablesEndpoint {
     public WebEndpointResponse<Map<String, Object>> act(
             @Selector String action,
             String name,
-            @org.springframework.lang.Nullable @Nullable String key,
-            @org.springframework.lang.Nullable @Nullable String value,
-            @org.springframework.lang.Nullable @Nullable String file,
-            @org.springframework.lang.Nullable @Nullable String reason) {
+            @Nullable String key,
+            @Nullable String value,
+            @Nullable String file,
+            @Nullable String reason) {
         if (!access.allowsWrites()) {
             return access.refusal();
         }

@@ -128,7 +128,7 @@ public final class EarlyStart implements SmartInitializingSingleton {
         }
     }
 
-    /** Takes no lock: with Spring 6.1, another thread waits here for the bean maker, which may come here, too. */
+    /** Takes no lock: another thread may wait here for the bean maker, which may come here, too. */
     private NodeRunner runner() {
         NodeRunner known = made;
         if (known == null) {

@@ -4,7 +4,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.scheduler.Schedulers;
 
@@ -19,7 +18,7 @@ import reactor.core.scheduler.Schedulers;
  */
 public final class ReactorTasks {
     /** The tracker whose task runs on the current thread. */
-    private static final ThreadLocal<ReactorTasks> CURRENT = new ThreadLocal<>();
+    private static final ScopedValue<ReactorTasks> CURRENT = ScopedValue.newInstance();
 
     private static volatile boolean isHooked;
 
@@ -29,8 +28,8 @@ public final class ReactorTasks {
     /** The listener for fatal errors. It is null after {@link #end}. */
     private volatile @Nullable Consumer<Throwable> onFatalError;
 
-    /** Prepares the thread of each task, and returns the action that undoes that. */
-    private volatile Supplier<Runnable> enter = () -> () -> {};
+    /** The scoped values of each tracked task. */
+    private volatile ScopedValue.Carrier scope = ScopedValue.where(CURRENT, this);
 
     public ReactorTasks(Consumer<Throwable> onFatalError) {
         this.onFatalError = onFatalError;
@@ -38,33 +37,30 @@ public final class ReactorTasks {
 
     /** The hook, which Reactor calls on the thread that schedules the task. */
     private static Runnable follow(Runnable task) {
-        ReactorTasks watch = CURRENT.get();
+        ReactorTasks watch = CURRENT.isBound() ? CURRENT.get() : null;
         return watch == null || watch.onFatalError == null ? task : () -> watch.run(task);
     }
 
     /**
      * Runs the first task on this thread.
      *
-     * @param enterRun marks the thread of each tracked task as working for the run, and returns the action that removes
-     *     the mark
+     * @param ofRun marks each tracked task as working for the run
      */
-    public void start(Supplier<Runnable> enterRun, Runnable first) {
+    public void start(ScopedValue.Carrier ofRun, Runnable first) {
         if (!isHooked) { // only an application whose jobs have publishers gets the hook
             Schedulers.onScheduleHook(ReactorTasks.class.getName(), ReactorTasks::follow);
             isHooked = true;
         }
-        enter = enterRun;
+        scope = ofRun.where(CURRENT, this);
         run(first);
     }
 
     /** Runs and tracks the task on this thread. An {@link Error} is reported to the listener, and then rethrown. */
     private void run(Runnable task) {
-        Runnable leaveRun = enter.get();
-        Runnable leave = ThreadLocals.enter(CURRENT, this);
         CompletableFuture<Void> ended = new CompletableFuture<>();
         running.putIfAbsent(Thread.currentThread(), ended);
         try {
-            task.run();
+            scope.run(task);
         } catch (Error fatal) {
             Consumer<Throwable> listener = onFatalError;
             if (listener != null) {
@@ -74,8 +70,6 @@ public final class ReactorTasks {
         } finally {
             running.remove(Thread.currentThread(), ended);
             ended.complete(null);
-            leave.run();
-            leaveRun.run();
         }
     }
 

@@ -6,24 +6,21 @@ import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 
 /**
- * Holds the {@link Firing} of the current run in a thread-local variable. A {@code @Scheduled} method has no
+ * Holds the {@link Firing} of the current run in a scoped value. A {@code @Scheduled} method has no
  * parameters, so it reads its firing from here, through {@code CurrentFiring}.
  */
 public final class ThreadFiring {
-    private static final ThreadLocal<Firing> CURRENT = new ThreadLocal<>();
+    private static final ScopedValue<Firing> CURRENT = ScopedValue.newInstance();
 
     private ThreadFiring() {}
 
     public static Optional<Firing> get() {
-        return Optional.ofNullable(CURRENT.get());
+        return CURRENT.isBound() ? Optional.of(CURRENT.get()) : Optional.empty();
     }
 
-    /**
-     * Sets the firing of this thread. Returns an action that restores the previous value, which the same thread must
-     * run when the work is over.
-     */
-    public static Runnable enter(Firing firing) {
-        return ThreadLocals.enter(CURRENT, firing);
+    /** Gives this firing to the work that the result runs. */
+    public static ScopedValue.Carrier of(Firing firing) {
+        return ScopedValue.where(CURRENT, firing);
     }
 
     /**
@@ -32,13 +29,6 @@ public final class ThreadFiring {
      */
     public static <T> Flux<T> within(Firing firing, Publisher<T> work) {
         Flux<T> inContext = Flux.from(work).contextWrite(context -> context.put(Firing.class, firing));
-        return Flux.from(subscriber -> {
-            Runnable leave = enter(firing);
-            try {
-                inContext.subscribe(subscriber);
-            } finally {
-                leave.run();
-            }
-        });
+        return Flux.from(subscriber -> of(firing).run(() -> inContext.subscribe(subscriber)));
     }
 }

@@ -1,6 +1,5 @@
 package io.reactorraft.spring.boot.internal.schedules;
 
-import io.reactorraft.spring.boot.internal.runs.ThreadLocals;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,11 +20,11 @@ import org.springframework.scheduling.config.Task;
  * intercepted tasks are started when Spring starts its own tasks.
  *
  * <p>Spring passes a task to its registrar without the annotation. So {@code JobSchedulingProcessor} wraps Spring's
- * parsing in {@link #read}, which keeps a callback for that annotation in a thread-local variable. The class is
+ * parsing in {@link #read}, which keeps a callback for that annotation in a scoped value. The class is
  * thread-safe.
  */
 public final class JobRegistrar extends ScheduledTaskRegistrar {
-    private static final ThreadLocal<Reading> READING = new ThreadLocal<>();
+    private static final ScopedValue<Reading> READING = ScopedValue.newInstance();
 
     private final Map<Object, Taken> byId = new LinkedHashMap<>();
 
@@ -51,12 +50,7 @@ public final class JobRegistrar extends ScheduledTaskRegistrar {
 
     /** Runs {@code spring}, and offers each task that it registers on this thread to {@code annotation}. */
     public void read(Reading annotation, Runnable spring) {
-        Runnable leave = ThreadLocals.enter(READING, annotation);
-        try {
-            spring.run();
-        } finally {
-            leave.run();
-        }
+        ScopedValue.where(READING, annotation).run(spring);
     }
 
     @Override
@@ -88,8 +82,7 @@ public final class JobRegistrar extends ScheduledTaskRegistrar {
      * running the task, or null if Spring is to schedule the task as usual.
      */
     private @Nullable ScheduledTaskRegistrar take(Task task) {
-        Reading now = READING.get();
-        Taken taken = now == null ? null : now.take(task);
+        Taken taken = READING.isBound() ? READING.get().take(task) : null;
         if (taken == null) {
             return null;
         }
@@ -133,12 +126,8 @@ public final class JobRegistrar extends ScheduledTaskRegistrar {
     public synchronized List<ScheduledMethod> jobsOf(Object bean) {
         return byId.values().stream()
                 .map(Taken::method)
-                .filter(method -> bare(method.bean()) == bare(bean))
+                .filter(method -> AopProxyUtils.ultimateSingletonTarget(method.bean())
+                        == AopProxyUtils.ultimateSingletonTarget(bean))
                 .toList();
-    }
-
-    private static Object bare(Object bean) {
-        Object target = AopProxyUtils.getSingletonTarget(bean);
-        return target == null ? bean : bare(target);
     }
 }

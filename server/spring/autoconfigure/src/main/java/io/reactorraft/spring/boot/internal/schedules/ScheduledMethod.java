@@ -9,13 +9,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
 import org.springframework.scheduling.SchedulingAwareRunnable;
 import org.springframework.scheduling.TaskScheduler;
-import org.springframework.scheduling.config.FixedDelayTask;
-import org.springframework.scheduling.config.IntervalTask;
 import org.springframework.scheduling.config.OneTimeTask;
 import org.springframework.scheduling.config.Task;
-import org.springframework.scheduling.config.TriggerTask;
 import reactor.core.Disposable;
-import reactor.core.Disposables;
 
 /**
  * One {@code @Scheduled} annotation of a {@link io.reactorraft.spring.LeaderOnly} method, as Spring has parsed it.
@@ -58,21 +54,11 @@ public record ScheduledMethod(
         return Objects.requireNonNull(found.get());
     }
 
-    /** Runs the work at the times of the task, as Spring would, until the result is disposed. */
+    /** Runs the work after the delay of a one-time task, unless the result is disposed. */
     public Disposable timer(TaskScheduler router, Runnable work) {
-        Future<?> timer;
-        if (task instanceof IntervalTask interval) {
-            Instant first = router.getClock().instant().plus(interval.getInitialDelayDuration());
-            timer = task instanceof FixedDelayTask
-                    ? router.scheduleWithFixedDelay(asTask(work), first, interval.getIntervalDuration())
-                    : router.scheduleAtFixedRate(asTask(work), first, interval.getIntervalDuration());
-        } else if (task instanceof TriggerTask cron) {
-            timer = router.schedule(asTask(work), cron.getTrigger());
-        } else {
-            timer = router.schedule(
-                    asTask(work), router.getClock().instant().plus(((OneTimeTask) task).getInitialDelayDuration()));
-        }
-        return timer == null ? Disposables.disposed() : () -> timer.cancel(false);
+        Instant due = router.getClock().instant().plus(((OneTimeTask) task).getInitialDelayDuration());
+        Future<?> timer = router.schedule(asTask(work), due);
+        return () -> timer.cancel(false);
     }
 
     private record Qualified(String qualifier, Runnable work) implements SchedulingAwareRunnable {

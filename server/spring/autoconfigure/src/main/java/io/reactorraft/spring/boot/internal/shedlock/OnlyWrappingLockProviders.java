@@ -13,8 +13,8 @@ import org.springframework.util.ClassUtils;
 
 /**
  * Checks that the application has no {@link LockProvider}, or has a {@code @Primary} provider that
- * injects another provider. Beside any other provider the starter's would do harm: ShedLock 6 ignores {@code @Primary},
- * and fails each job if there are two providers.
+ * injects another provider. Beside any other provider the starter's would do harm: ShedLock fails each job if it
+ * cannot choose between two providers.
  */
 public final class OnlyWrappingLockProviders {
 

@@ -7,7 +7,7 @@ import java.util.UUID;
 import net.javacrumbs.shedlock.core.ClockProvider;
 
 /**
- * A lock of ShedLock in the shared map. Instances of earlier releases use the same map and the same 32 bytes, so neither may change.
+ * A lock of ShedLock in the shared map. The map's name and these 32 bytes are stored data, so neither may change.
  *
  * @param until when the lock ends, by the clock of whoever reads the entry
  * @param id new with each take, so that a former holder cannot unlock or extend the lock

@@ -121,7 +121,8 @@ public final class TablesRunner implements ApplicationRunner, SmartLifecycle, Or
         return isRunning;
     }
 
-    /** For Spring 7, which pauses the contexts of tests: timers and events do not begin a second time. */
+    /** Spring pauses the contexts of tests, but timers and events do not begin a second time. */
+    @Override
     public boolean isPauseable() {
         return false;
     }

@@ -33,7 +33,8 @@ public final class EventStreams implements SmartLifecycle {
         return isRunning;
     }
 
-    /** For Spring 7, which pauses the contexts of tests: the end is final. */
+    /** Spring pauses the contexts of tests, but the end is final. */
+    @Override
     public boolean isPauseable() {
         return false;
     }

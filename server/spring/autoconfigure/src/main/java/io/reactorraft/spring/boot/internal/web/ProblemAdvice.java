@@ -77,27 +77,29 @@ public final class ProblemAdvice {
     @ExceptionHandler(RaftException.class)
     ResponseEntity<ProblemDetail> answer(Throwable thrown, RaftException failure) throws Throwable {
         rethrowIfItHasAStatus(thrown);
-        if (failure instanceof RaftException.Rejected rejected && rejected.isFailure()) {
-            LOG.warn("A request is answered with 500, because {}", failure.getMessage());
-            return problem(
-                    HttpStatus.INTERNAL_SERVER_ERROR,
-                    "failed",
-                    "The application's rules failed on this request. The log has the cause.",
-                    new HttpHeaders());
-        }
-        if (failure instanceof RaftException.Rejected) {
-            return problem(HttpStatus.CONFLICT, "rejected", String.valueOf(failure.getMessage()), new HttpHeaders());
-        }
-        if (failure instanceof RaftException.OutcomeUnknown) {
-            LOG.warn("A request is answered with 500, because its outcome is unknown: {}", failure.getMessage());
-            return problem(
-                    HttpStatus.INTERNAL_SERVER_ERROR,
-                    "outcome-unknown",
-                    "The request may have had an effect, or may still have one. Check before you repeat it.",
-                    new HttpHeaders());
-        }
-        return unavailable(
-                failure, failure instanceof RaftException.Overloaded full ? full.retryAfter() : Duration.ZERO);
+        return switch (failure) {
+            case RaftException.Rejected rejected
+            when rejected.isFailure() -> {
+                LOG.warn("A request is answered with 500, because {}", failure.getMessage());
+                yield problem(
+                        HttpStatus.INTERNAL_SERVER_ERROR,
+                        "failed",
+                        "The application's rules failed on this request. The log has the cause.",
+                        new HttpHeaders());
+            }
+            case RaftException.Rejected _ ->
+                problem(HttpStatus.CONFLICT, "rejected", String.valueOf(failure.getMessage()), new HttpHeaders());
+            case RaftException.OutcomeUnknown _ -> {
+                LOG.warn("A request is answered with 500, because its outcome is unknown: {}", failure.getMessage());
+                yield problem(
+                        HttpStatus.INTERNAL_SERVER_ERROR,
+                        "outcome-unknown",
+                        "The request may have had an effect, or may still have one. Check before you repeat it.",
+                        new HttpHeaders());
+            }
+            case RaftException.Overloaded full -> unavailable(failure, full.retryAfter());
+            default -> unavailable(failure, Duration.ZERO);
+        };
     }
 
     private static ResponseEntity<ProblemDetail> unavailable(Throwable failure, Duration wait) {

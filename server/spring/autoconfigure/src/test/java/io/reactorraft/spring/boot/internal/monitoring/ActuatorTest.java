@@ -98,11 +98,11 @@ class ActuatorTest {
                     assertThat(endpoint.act("leader", " ", null).getStatus()).isEqualTo(422);
                     assertThat(endpoint.act("replace", "n9", null).getStatus()).isEqualTo(422);
                     assertThat(endpoint.act("remove", "n1", null).getStatus()).isEqualTo(422);
-                    assertThat(endpoint.act("skip", "1", null).getBody().toString())
+                    assertThat(endpoint.act("skip", "1", null).getBody())
+                            .asString()
                             .contains("not halted");
-                    assertThat(endpoint.act("skip", "1", "n2, n3", null)
-                                    .getBody()
-                                    .toString())
+                    assertThat(endpoint.act("skip", "1", "n2, n3", null).getBody())
+                            .asString()
                             .contains("not halted");
                     assertThat(endpoint.act("skip", "first", null).getStatus()).isEqualTo(422);
                     assertThat(endpoint.act("nonsense", null).getStatus()).isEqualTo(404);
@@ -114,7 +114,10 @@ class ActuatorTest {
     void theNodeIsMeasuredAndObserved() {
         SimpleMeterRegistry meters = new SimpleMeterRegistry();
         ObservationRegistry observations = ObservationRegistry.create();
-        observations.observationConfig().observationHandler(new DefaultMeterObservationHandler(meters));
+        observations
+                .observationConfig()
+                .observationHandler(
+                        DefaultMeterObservationHandler.builder(meters).build());
         member.withBean(MeterRegistry.class, () -> meters)
                 .withBean(ObservationRegistry.class, () -> observations)
                 .withBean(Total.class)

@@ -156,7 +156,7 @@ class EarlyStartTest {
                 .run(context -> assertThat(context).hasNotFailed());
     }
 
-    /** With Spring 6.1 the other thread waits for the container's lock, and must hold none of ours meanwhile. */
+    /** The other thread may wait for the container's lock, and must hold none of ours meanwhile. */
     @Test
     void aTakeInTheBackgroundDoesNotBlockTheBeanMaker() {
         withInit(member("n1=127.0.0.1:" + FreePorts.one()), beans -> {
@@ -174,7 +174,6 @@ class EarlyStartTest {
     @Test
     void shedLockStartsTheNodeOnAnyThread() {
         withInit(member("n1=127.0.0.1:" + FreePorts.one()), beans -> {
-                    coordination(beans); // Spring 6.1 lets no other thread make a bean now
                     LockProvider injected = beans.getBean(LockProvider.class);
                     LockConfiguration lock =
                             new LockConfiguration(Instant.now(), "migration", Duration.ofHours(1), Duration.ZERO);

@@ -10,6 +10,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -57,7 +58,7 @@ class FailedStartTest {
     private static void assertAnalysed(ApplicationContextRunner runner, String described, String advised) {
         runner.run(context -> {
             assertThat(context).hasFailed();
-            FailureAnalysis analysis = analysis(context.getStartupFailure());
+            FailureAnalysis analysis = analysis(Objects.requireNonNull(context.getStartupFailure()));
             assertThat(analysis.getDescription()).contains(described);
             assertThat(analysis.getAction()).contains(advised);
         });

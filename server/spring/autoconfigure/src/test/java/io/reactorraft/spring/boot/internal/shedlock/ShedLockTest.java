@@ -128,7 +128,7 @@ class ShedLockTest extends AbstractExtensibleLockProviderIntegrationTest {
         }
     }
 
-    /** ShedLock 6 fails each job if there are two providers. */
+    /** ShedLock fails each job if it cannot choose between two providers. */
     @Test
     void aPrimaryProviderThatWrapsNothingStaysTheOnlyOne() {
         runner.withUserConfiguration(HasAPrimaryOne.class)

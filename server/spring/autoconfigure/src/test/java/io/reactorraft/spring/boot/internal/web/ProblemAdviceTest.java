@@ -10,6 +10,7 @@ import io.reactorraft.stream.GapException;
 import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
@@ -114,7 +115,7 @@ class ProblemAdviceTest {
     private static String expectProblem(
             ApplicationContext context, String path, int status, String type, String... retryAfter) {
         get(context, path, MediaType.TEXT_EVENT_STREAM).expectStatus().isEqualTo(status);
-        return get(context, path, MediaType.ALL)
+        return Objects.requireNonNull(get(context, path, MediaType.ALL)
                 .expectStatus()
                 .isEqualTo(status)
                 .expectHeader()
@@ -126,7 +127,7 @@ class ProblemAdviceTest {
                         .contains("\"urn:reactor-raft:problem:" + type + "\"")
                         .doesNotContain(INTERNAL))
                 .returnResult()
-                .getResponseBody();
+                .getResponseBody());
     }
 
     @Test
