@@ -15,7 +15,7 @@ import io.reactorraft.spi.Transport.Refusal;
 import io.reactorraft.testkit.RecordingReceiver;
 import io.reactorraft.testkit.TransportNode;
 import java.util.List;
-import java.util.function.UnaryOperator;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 class HandshakeTest {
@@ -117,11 +117,11 @@ class HandshakeTest {
         refuses(later, Verdict.VERSION, "'b' speaks protocol version 1, 'a' speaks 2");
     }
 
-    private static Hello withStanding(Hello hello, UnaryOperator<Standing.Builder> change) {
+    private static Hello withStanding(Hello hello, Consumer<Standing.Builder> change) {
         Hello.Builder changed = hello.toBuilder();
         assertThat(changed.getSelfBuilder().getStandingsBuilderList())
                 .isNotEmpty()
-                .allSatisfy(change::apply);
+                .allSatisfy(change);
         return changed.build();
     }
 

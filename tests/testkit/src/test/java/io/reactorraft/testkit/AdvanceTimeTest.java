@@ -34,7 +34,10 @@ class AdvanceTimeTest {
 
     private void assertAhead(RaftNode<String, String> node, Duration ahead) {
         Instant before = Instant.now().plus(ahead).minusMillis(1); // the log counts whole milliseconds
-        Instant logged = Instant.parse(node.propose("when").block(SOON).result());
+        Instant logged = node.propose("when")
+                .map(applied -> Instant.parse(applied.result()))
+                .blockOptional(SOON)
+                .orElseThrow();
         assertThat(logged).isBetween(before, raft.now());
         assertThat(raft.now()).isBeforeOrEqualTo(Instant.now().plus(ahead));
         assertThat(node.status().alarms()).isEmpty();
@@ -82,7 +85,7 @@ class AdvanceTimeTest {
 
     @Test
     void anIdleSessionExpires() {
-        Session<String, String> session = start().session().block(SOON);
+        Session<String, String> session = start().session().blockOptional(SOON).orElseThrow();
         raft.advanceTime(Duration.ofMinutes(5));
         StepVerifier.create(session.propose("in time"))
                 .expectNextCount(1)

@@ -2,6 +2,7 @@ package io.reactorraft.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.Applied;
 import io.reactorraft.Codec;
 import io.reactorraft.Committed;
 import io.reactorraft.RaftNode;
@@ -72,7 +73,7 @@ class EvolvingCommandsTest {
             RaftNode<String, String> node = raft.start(new Versioned());
             raft.moveLeadershipTo(leader);
             assertThat(List.of("old", "new", "old"))
-                    .map(command -> node.propose(command).block(SOON).result())
+                    .map(command -> node.propose(command).map(Applied::result).block(SOON))
                     .containsExactly("version 1", "version 2", "version 2");
             assertThat(node.status().alarms()).isEmpty();
         }
@@ -82,9 +83,9 @@ class EvolvingCommandsTest {
     void aStrictCodecWorksInTestRaft() {
         try (TestRaft raft = new TestRaft()) {
             RaftNode<String, String> node = raft.start(strict());
-            assertThat(node.propose("here").block(SOON).result()).isEqualTo("here");
+            assertThat(node.propose("here").map(Applied::result).block(SOON)).isEqualTo("here");
             raft.moveLeadershipTo("n3");
-            assertThat(node.propose("there").block(SOON).result()).isEqualTo("there");
+            assertThat(node.propose("there").map(Applied::result).block(SOON)).isEqualTo("there");
         }
     }
 
