@@ -78,9 +78,8 @@
     <reactor-bom.version>2026.0.1</reactor-bom.version>
     <netty.version>4.2.22.Final</netty.version>
     <rsocket.version>1.1.5</rsocket.version>
-    <protobuf.version>4.37.1</protobuf.version>
-    <!-- Generated code refuses an older runtime, so this is the version that Spring Boot manages. -->
-    <protoc.version>4.36.2</protoc.version>
+    <!-- As Spring Boot has it. Code that is generated with a later version, or only compiled against one, fails on this one. -->
+    <protobuf.version>4.36.2</protobuf.version>
     <chronicle-queue.version>2026.4</chronicle-queue.version>
     <!-- As Chronicle has it. -->
     <jnr-ffi.version>2.2.15</jnr-ffi.version>
@@ -750,7 +749,7 @@
           <artifactId>protobuf-maven-plugin</artifactId>
           <version>5.1.14</version>
           <configuration>
-            <protoc>${protoc.version}</protoc>
+            <protoc>${protobuf.version}</protoc>
           </configuration>
           <executions>
             <execution>

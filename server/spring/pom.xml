@@ -17,7 +17,6 @@
     <shedlock.version>7.13.0</shedlock.version>
     <!-- The root POM names these itself, and would win over Spring Boot. So they are set to what Spring Boot has. -->
     <logback.version>1.6.8</logback.version>
-    <protobuf.version>${protoc.version}</protobuf.version>
     <flyway.version>12.11.0</flyway.version>
     <h2.version>2.5.252</h2.version>
     <r2dbc-pool.version>1.0.2.RELEASE</r2dbc-pool.version>
