@@ -80,12 +80,10 @@ class RuntimeSourcesTest {
                 .map(folder -> Pages.ROOT.relativize(folder).toString())
                 .filter(module -> !module.equals("tests/testkit"))
                 .forEach(module -> {
-                    for (Path file : Pages.files(Pages.ROOT.resolve(module), ".java")) {
-                        if (file.toString().contains("/src/main/")) {
-                            internal.matcher(SHARED.matcher(Pages.read(file)).replaceAll(""))
-                                    .results()
-                                    .forEach(found -> uses.add(module + " uses " + owners.get(found.group(1))));
-                        }
+                    for (Path file : Pages.files(Pages.ROOT.resolve(module + "/src/main"), ".java")) {
+                        internal.matcher(SHARED.matcher(Pages.read(file)).replaceAll(""))
+                                .results()
+                                .forEach(found -> uses.add(module + " uses " + owners.get(found.group(1))));
                     }
                 });
         assertThat(uses)
