@@ -23,9 +23,7 @@ import reactor.core.publisher.Sinks;
 /**
  * Keeps a session of this process with the group, which owns the process's names.
  *
- * <p>The session is trusted for four fifths of its time, counted from when the last confirmed heartbeat was sent. The leader ends it
- * after its whole time, counted from when it saw that heartbeat. The fifth between the two allows for clocks that run at different speed.
- * Until then an election, or a group out of reach, changes nothing. On the owner's thread, unless a method says otherwise.
+ * <p>{@link SessionTrust} decides how long the session is trusted. On the owner's thread, unless a method says otherwise.
  */
 final class SessionKeeper {
     /** How often a heartbeat is sent in the time of a session. */
@@ -52,7 +50,7 @@ final class SessionKeeper {
     private final Disposable.Swap nextBeat = Disposables.swap();
     private final Disposable.Swap nextCheck = Disposables.swap();
     private volatile long session;
-    private volatile long trustedUntil;
+    private volatile SessionTrust trust; // means nothing while there is no session
     private volatile long takenAway;
     private volatile long openedNanos;
     private volatile boolean hasLostSession;
@@ -85,6 +83,7 @@ final class SessionKeeper {
         this.workers = workers;
         this.sessionNanos = sessionTime.toNanos();
         this.listener = listener;
+        this.trust = new SessionTrust(sessionTime, 0);
     }
 
     /** The id of the session; 0: there is none now. On any thread. */
@@ -94,7 +93,7 @@ final class SessionKeeper {
 
     /** Whether names of the session are still this process's, by its own clock. On any thread. */
     boolean isTrusted(long id) {
-        return id == session && id != 0 && workers.nanoTime().getAsLong() - trustedUntil < 0;
+        return id == session && id != 0 && trust.holdsAt(workers.nanoTime().getAsLong());
     }
 
     /** Whether the group has ended the session before it could expire, as it does for a lock that is freed. On any thread. */
@@ -221,8 +220,9 @@ final class SessionKeeper {
             return;
         }
         openedNanos = workers.nanoTime().getAsLong();
+        trust = new SessionTrust(trust.sessionTime(), next.sent); // before other threads can see the session
         session = next.id;
-        trustUntil(next.sent + trustNanos());
+        watchTrust(next.id);
         long firstBeat = next.sent + sessionNanos / BEATS; // opening may have taken most of the time that it is trusted
         nextBeat.update(after(firstBeat - workers.nanoTime().getAsLong(), () -> beat(next.id)));
         listener.opened(next.id);
@@ -254,23 +254,18 @@ final class SessionKeeper {
     }
 
     private void confirm(long id, boolean alive, long sent) {
-        long until = sent + trustNanos();
+        SessionTrust next = trust.confirmed(sent);
         if (!alive) {
             ended(id);
-        } else if (id == session && until - trustedUntil > 0) { // answers may overtake one another
-            trustUntil(until);
+        } else if (id == session && !next.equals(trust)) {
+            trust = next;
+            watchTrust(id);
         }
     }
 
-    private long trustNanos() {
-        return sessionNanos / 5 * 4;
-    }
-
-    private void trustUntil(long until) {
-        long id = session;
-        trustedUntil = until;
+    private void watchTrust(long id) {
         beatFailure = null;
-        nextCheck.update(after(until - workers.nanoTime().getAsLong(), () -> distrust(id)));
+        nextCheck.update(after(trust.remainingNanos(workers.nanoTime().getAsLong()), () -> distrust(id)));
     }
 
     private Disposable after(long nanos, Runnable task) {

@@ -1,6 +1,6 @@
 /**
  * This process as an owner of locks and leaderships, on the owner's thread. Begin with {@code SessionKeeper}, which
- * sends heartbeats and decides when to stop trusting the session. {@code LockOwner} sends each {@code LockRequest}, and
+ * sends heartbeats, and gives the session up when its {@code SessionTrust} ends. {@code LockOwner} sends each {@code LockRequest}, and
  * {@code CommandQueue} batches the commands. {@code LockedWork} runs work under a lock, and cancels the work when the
  * lock is lost.
  *

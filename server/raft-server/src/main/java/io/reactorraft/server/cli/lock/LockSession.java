@@ -1,5 +1,6 @@
 package io.reactorraft.server.cli.lock;
 
+import io.reactorraft.coordination.internal.session.SessionTrust;
 import io.reactorraft.server.api.Json;
 import io.reactorraft.server.cli.console.ExitCode;
 import io.reactorraft.server.cli.console.RequestFailedException;
@@ -10,19 +11,16 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.net.http.HttpResponse;
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A session with the cluster, which a thread keeps alive. It is trusted for four fifths of its time, counted from when the last heartbeat
- * that was confirmed was sent. Until then members may fail and others lead. The clock alone ends that trust, so nothing depends on the
+ * A session with the cluster, which a thread keeps alive. The clock alone ends its {@link SessionTrust}, so nothing depends on the
  * heartbeat's thread. Blocks: for the main thread.
  */
 final class LockSession implements GuardedJob.Trust {
 
     static final Duration TIME = Duration.ofSeconds(15);
 
-    private static final Duration TRUST = TIME.multipliedBy(4).dividedBy(5);
     private static final Duration PAUSE = TIME.dividedBy(3);
 
     /** One member may take so long to confirm a heartbeat, before others are asked. */
@@ -32,15 +30,15 @@ final class LockSession implements GuardedJob.Trust {
 
     private final Endpoints endpoints;
     private final long id;
-    private final AtomicLong confirmedNanos;
     private final Thread heart = new Thread(this::beat, "raft-heartbeat");
+    private volatile SessionTrust trust;
     private volatile @Nullable String ended;
     private volatile String lastFailure = "";
 
     private LockSession(Endpoints endpoints, long id, long sent) {
         this.endpoints = endpoints;
         this.id = id;
-        this.confirmedNanos = new AtomicLong(sent);
+        this.trust = new SessionTrust(TIME, sent);
     }
 
     /** Opens one. Others see it under the name of this host and the id of this process. */
@@ -88,8 +86,8 @@ final class LockSession implements GuardedJob.Trust {
         String path = "/v1/locks/" + KeyPath.encoded(lock) + "?session=" + id + "&request=" + request
                 + (wait.toMillis() > 0 ? "&wait=" + wait.toMillis() + "ms" : "");
         long fence = number(endpoints.send(new Endpoints.Request("PUT", path, false), within), "fence");
-        if (sinceConfirmed().compareTo(PAUSE.plus(ANSWER))
-                > 0) { // after an outage or a pause, too little trust is left to begin
+        // After an outage or a pause, too little trust is left to begin.
+        if (sinceConfirmed().compareTo(PAUSE.plus(ANSWER)) > 0) {
             confirm(endpoints);
         }
         return fence;
@@ -103,8 +101,8 @@ final class LockSession implements GuardedJob.Trust {
     static long number(byte[] answer, String field, String member) {
         long number;
         try {
-            number = Json.parse(answer).path(field).asLong();
-        } catch (IOException noJson) {
+            number = Json.parse(answer).path(field).asLong(0);
+        } catch (IOException _) {
             number = 0;
         }
         if (number <= 0) {
@@ -117,11 +115,12 @@ final class LockSession implements GuardedJob.Trust {
     /** Why others may have what the session had; null as long as they cannot. Never waits. */
     @Override
     public @Nullable String distrust() {
-        if (ended != null || sinceConfirmed().compareTo(TRUST) < 0) {
+        if (ended != null || isTrusted()) {
             return ended;
         }
         String failure = lastFailure;
-        return "no heartbeat was confirmed for " + TRUST.toSeconds() + " s" + (failure.isEmpty() ? "" : ": " + failure);
+        return "no heartbeat was confirmed for " + trust.span().toSeconds() + " s"
+                + (failure.isEmpty() ? "" : ": " + failure);
     }
 
     /**
@@ -134,12 +133,16 @@ final class LockSession implements GuardedJob.Trust {
             confirm(endpoints.copy());
             return null;
         } catch (RequestFailedException failed) {
-            return sinceConfirmed().compareTo(TRUST) < 0 ? ended : null;
+            return isTrusted() ? ended : null;
         }
     }
 
+    private boolean isTrusted() {
+        return trust.holdsAt(System.nanoTime());
+    }
+
     private Duration sinceConfirmed() {
-        return Duration.ofNanos(System.nanoTime() - confirmedNanos.get());
+        return Duration.ofNanos(System.nanoTime() - trust.sentNanos());
     }
 
     /** Goes on without trust, too: a session can outlast an outage, and a waiter then keeps its place. */
@@ -169,7 +172,9 @@ final class LockSession implements GuardedJob.Trust {
             }
             throw failed;
         }
-        confirmedNanos.accumulateAndGet(sent, (before, now) -> now - before > 0 ? now : before);
+        synchronized (this) { // the main thread also sends heartbeats
+            trust = trust.confirmed(sent);
+        }
         lastFailure = "";
     }
 
