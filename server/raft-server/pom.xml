@@ -40,6 +40,10 @@
       <artifactId>reactor-raft-wal</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.reactorraft</groupId>
+      <artifactId>reactor-raft-micrometer</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.projectreactor.netty</groupId>
       <artifactId>reactor-netty-http</artifactId>
       <exclusions>

@@ -184,7 +184,8 @@ class ObservationTracingTest {
     private void startThree() {
         registry.observationConfig()
                 .observationHandler(new Tracer())
-                .observationHandler(new DefaultMeterObservationHandler(meters));
+                .observationHandler(
+                        DefaultMeterObservationHandler.builder(meters).build());
         InMemoryNetwork memory = new InMemoryNetwork(network, 1);
         String[] members = IntStream.rangeClosed(1, 3)
                 .mapToObj(i -> "n" + i + "=" + memory.freeAddress())

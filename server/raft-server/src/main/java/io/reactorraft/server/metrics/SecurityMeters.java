@@ -56,7 +56,7 @@ public final class SecurityMeters {
     private Counter counter(String port, String reason) {
         return Counter.builder(NAME)
                 .description(DESCRIPTION)
-                .tags("group", NodeMeters.GROUP, "port", port, "reason", reason)
+                .tags("group", ServerMetrics.GROUP, "port", port, "reason", reason)
                 .register(registry);
     }
 
@@ -75,7 +75,7 @@ public final class SecurityMeters {
                         end,
                         latest -> latest.get() - Instant.now().getEpochSecond())
                 .description("The time until the port's certificate expires.")
-                .tags("group", NodeMeters.GROUP, "port", port)
+                .tags("group", ServerMetrics.GROUP, "port", port)
                 .strongReference(true)
                 .register(registry);
         return end;
@@ -89,7 +89,7 @@ public final class SecurityMeters {
                 .forEach(reason -> FunctionCounter.builder(
                                 NAME, this, meters -> meters.peers.get().getOrDefault(reason, 0L))
                         .description(DESCRIPTION)
-                        .tags("group", NodeMeters.GROUP, "port", "peer", "reason", reason)
+                        .tags("group", ServerMetrics.GROUP, "port", "peer", "reason", reason)
                         .register(registry));
     }
 }

@@ -3,6 +3,7 @@ package io.reactorraft.server.metrics;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
@@ -13,6 +14,8 @@ import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
 import io.micrometer.core.instrument.binder.system.FileDescriptorMetrics;
 import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.core.instrument.binder.system.UptimeMetrics;
+import io.micrometer.core.instrument.config.MeterFilter;
+import io.micrometer.core.instrument.distribution.DistributionStatisticConfig;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.reactorraft.Alarm;
@@ -20,49 +23,49 @@ import io.reactorraft.Peer;
 import io.reactorraft.RaftStatus;
 import io.reactorraft.Role;
 import io.reactorraft.coordination.internal.serving.SessionLists;
+import io.reactorraft.micrometer.MicrometerMetrics;
 import io.reactorraft.server.api.Replica;
 import io.reactorraft.server.api.ServerAlarm;
 import io.reactorraft.server.store.KeyValueStore;
 import io.reactorraft.server.text.EnumNames;
+import io.reactorraft.spi.Metric;
 import io.reactorraft.spi.RaftMetrics;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.DoubleStream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /** All that one server measures, and how Prometheus reads it. Any thread; {@link #close} ends the JVM's own meters. */
 public final class ServerMetrics implements AutoCloseable {
 
-    static final Duration[] BUCKETS = {
-        Duration.ofNanos(500_000),
-        Duration.ofMillis(1),
-        Duration.ofMillis(2),
-        Duration.ofMillis(5),
-        Duration.ofMillis(10),
-        Duration.ofMillis(25),
-        Duration.ofMillis(50),
-        Duration.ofMillis(100),
-        Duration.ofMillis(250),
-        Duration.ofSeconds(1),
-        Duration.ofSeconds(5),
-        Duration.ofSeconds(10)
-    };
+    /** A server has one group. What all groups of a node share, such as its log, is shown under this group too. */
+    static final String GROUP = "default";
+
+    private static final String ALARM = "1 while the alarm of this kind is raised.";
+
+    private static final double[] BUCKET_NANOS = DoubleStream.of(
+                    0.5, 1, 2, 5, 10, 25, 50, 100, 250, 1_000, 5_000, 10_000)
+            .map(millis -> millis * 1e6)
+            .toArray();
 
     private static final Duration COUNT_TIMEOUT = Duration.ofMillis(500);
 
-    /** The node records these alarms by itself. */
-    private static final Set<Alarm.Kind> RECORDED =
-            EnumSet.of(Alarm.Kind.APPLIER_HALTED, Alarm.Kind.SLOW_APPLY, Alarm.Kind.DISK_FULL, Alarm.Kind.DISK_STALLED);
+    /** These alarms follow the node's gauges, because its status also has them for other causes, such as a peer's full disk. */
+    private static final Map<Alarm.Kind, String> GAUGES_OF_ALARMS = Map.of(
+            Alarm.Kind.APPLIER_HALTED, "raft.applier.halted",
+            Alarm.Kind.SLOW_APPLY, "raft.apply.slow",
+            Alarm.Kind.DISK_FULL, "raft.disk.full",
+            Alarm.Kind.DISK_STALLED, "raft.disk.stalled");
 
-    private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-    private final NodeMeters node = new NodeMeters(registry);
+    private final PrometheusMeterRegistry registry = registry();
+    private final RaftMetrics node = new MicrometerMetrics(registry);
     private final JvmGcMetrics garbage = new JvmGcMetrics();
     private final AtomicReference<@Nullable Replica> bound = new AtomicReference<>();
     private final String info;
@@ -86,6 +89,7 @@ public final class ServerMetrics implements AutoCloseable {
                 # TYPE raft_cluster_info gauge
                 raft_cluster_info{cluster_id="%s",group="default"} 1.0
                 """.formatted(version, escaped(clusterId));
+        node.record(Metric.INBOX_DROPPED, GROUP, null, 0); // makes all counters of the group begin at zero
         new JvmMemoryMetrics().bindTo(registry);
         new JvmThreadMetrics().bindTo(registry);
         new ClassLoaderMetrics().bindTo(registry);
@@ -94,13 +98,35 @@ public final class ServerMetrics implements AutoCloseable {
         new FileDescriptorMetrics().bindTo(registry);
         garbage.bindTo(registry);
         stalledBackups = Counter.builder("raft.backup.stalled")
-                .tags("group", NodeMeters.GROUP)
+                .tags("group", GROUP)
                 .description("The backups that were aborted because the client stopped reading.")
                 .register(registry);
         Gauge.builder("raft.backup.completed.timestamp.seconds", lastBackupMillis, millis -> millis.get() / 1e3)
-                .tags("group", NodeMeters.GROUP)
+                .tags("group", GROUP)
                 .description("When this member last finished sending a backup, or 0 if not since its start.")
                 .register(registry);
+    }
+
+    /** The server's own timers get buckets, and the dropped messages of all peers are one sum. */
+    private static PrometheusMeterRegistry registry() {
+        PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+        registry.config().meterFilter(new MeterFilter() {
+            @Override
+            public Meter.Id map(Meter.Id id) {
+                return id.getName().equals("raft.inbox.dropped") ? id.replaceTags(Tags.of("group", GROUP)) : id;
+            }
+
+            @Override
+            public DistributionStatisticConfig configure(Meter.Id id, DistributionStatisticConfig config) {
+                return id.getName().startsWith("raft.")
+                        ? DistributionStatisticConfig.builder()
+                                .serviceLevelObjectives(BUCKET_NANOS)
+                                .build()
+                                .merge(config)
+                        : config;
+            }
+        });
+        return registry;
     }
 
     /** As Prometheus reads the value of a label. */
@@ -126,8 +152,13 @@ public final class ServerMetrics implements AutoCloseable {
         return security;
     }
 
+    /** Takes the node's measurements, except those for which {@link #showPeers} has a row for each current member. */
     public RaftMetrics node() {
-        return node;
+        return (metric, groupId, peerId, value) -> {
+            if (metric != Metric.PEER_UP && metric != Metric.PEER_LAG && metric != Metric.PEER_CLOCK_SKEW) {
+                node.record(metric, GROUP, peerId, value);
+            }
+        };
     }
 
     public void show(Replica replica) {
@@ -136,21 +167,9 @@ public final class ServerMetrics implements AutoCloseable {
         showStore(replica, group);
         showKeys(replica, group);
         showCoordination(replica, group);
-        gauge(
-                "raft.alarm",
-                NodeMeters.ALARM,
-                group.and("kind", "divergence"),
-                replica,
-                each -> each.divergence() == null ? 0 : 1);
+        gauge("raft.alarm", ALARM, group.and("kind", "divergence"), replica, each -> each.divergence() == null ? 0 : 1);
         for (Alarm.Kind kind : Alarm.Kind.values()) {
-            if (!RECORDED.contains(kind)) {
-                gauge(
-                        "raft.alarm",
-                        NodeMeters.ALARM,
-                        group.and("kind", EnumNames.of(kind)),
-                        replica,
-                        each -> each.raises(kind) ? 1 : 0);
-            }
+            gauge("raft.alarm", ALARM, group.and("kind", EnumNames.of(kind)), replica, each -> alarm(each, kind));
         }
         for (Role role : Role.values()) {
             gauge(
@@ -160,6 +179,15 @@ public final class ServerMetrics implements AutoCloseable {
                     replica,
                     each -> role(each) == role ? 1 : 0);
         }
+    }
+
+    private double alarm(Replica replica, Alarm.Kind kind) {
+        String name = GAUGES_OF_ALARMS.get(kind);
+        if (name == null) {
+            return replica.raises(kind) ? 1 : 0;
+        }
+        Gauge recorded = registry.find(name).gauge();
+        return recorded == null ? 0 : recorded.value();
     }
 
     private void showStore(Replica replica, Tags group) {
@@ -272,7 +300,7 @@ public final class ServerMetrics implements AutoCloseable {
         for (ServerAlarm kind : ServerAlarm.values()) {
             gauge(
                     "raft.alarm",
-                    NodeMeters.ALARM,
+                    ALARM,
                     group.and("kind", EnumNames.of(kind)),
                     replica,
                     each -> kind.message(each) == null ? 0 : 1);
@@ -304,8 +332,7 @@ public final class ServerMetrics implements AutoCloseable {
     public void answered(String route, int status, long nanos) {
         Timer.builder("raft.http.request.duration")
                 .description("The duration of HTTP requests, excluding streams.")
-                .tags("group", NodeMeters.GROUP, "route", route, "status", Integer.toString(status))
-                .serviceLevelObjectives(BUCKETS)
+                .tags("group", GROUP, "route", route, "status", Integer.toString(status))
                 .register(registry)
                 .record(nanos, TimeUnit.NANOSECONDS);
     }
@@ -328,7 +355,7 @@ public final class ServerMetrics implements AutoCloseable {
         for (Peer peer : status.peers()) {
             String id = peer.member().id();
             if (!id.equals(replica.node().id())) {
-                node.expect(id);
+                node.record(Metric.INBOX_DROPPED, GROUP, id, 0); // makes all counters of the peer begin at zero
                 Peer.Contact contact = peer.contact();
                 Tags tags = group.and("peer", id);
                 connections.add(MultiGauge.Row.of(tags, contact != null && contact.reachable() ? 1 : 0));
