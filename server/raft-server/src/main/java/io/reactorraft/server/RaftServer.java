@@ -17,23 +17,7 @@ public final class RaftServer {
         // Otherwise picocli searches for Groovy, and loads types that no flag has. Durations have a converter of ours.
         System.setProperty("picocli.disable.closures", "true");
         System.setProperty("picocli.converters.excludes", "java.(sql|time).*");
-        int code = CommandLineInterface.run(arguments, System.getenv(), new FileOutputStream(FileDescriptor.out), err);
-        endHttpClients();
-        System.exit(code);
-    }
-
-    /**
-     * At its exit, the JVM waits 300 ms for threads in native code, such as the selector of an HTTP client. An
-     * interrupt ends the selectors of all clients at once.
-     */
-    private static void endHttpClients() {
-        Thread[] threads = new Thread[Thread.activeCount()];
-        int count = Thread.enumerate(threads);
-        for (int i = 0; i < count; i++) {
-            String name = threads[i].getName();
-            if (name.startsWith("HttpClient-") && name.endsWith("-SelectorManager")) {
-                threads[i].interrupt();
-            }
-        }
+        System.exit(
+                CommandLineInterface.run(arguments, System.getenv(), new FileOutputStream(FileDescriptor.out), err));
     }
 }

@@ -126,11 +126,7 @@ public final class CommandLineInterface {
             err.println(spec.qualifiedName() + ": " + ExitCode.line(failure));
             return ExitCode.of(failure);
         });
-        root.setExecutionStrategy(parsed -> {
-            tellOfLineEnds(parsed, err);
-
-            return new CommandLine.RunLast().execute(parsed);
-        });
+        root.setExecutionStrategy(parsed -> runCommand(parsed, err));
         try {
             int code = root.execute(arguments);
             results.flush();
@@ -145,6 +141,23 @@ public final class CommandLineInterface {
                                     + "MiB: start Java with a larger -Xmx"
                             : ""));
             return ExitCode.REFUSED;
+        }
+    }
+
+    private static int runCommand(ParseResult parsed, PrintStream err) {
+        tellOfLineEnds(parsed, err);
+        try {
+            return new CommandLine.RunLast().execute(parsed);
+        } finally {
+            for (CommandSpec mixin : parsed.asCommandLineList()
+                    .getLast()
+                    .getCommandSpec()
+                    .mixins()
+                    .values()) {
+                if (mixin.userObject() instanceof ClientOptions options) {
+                    options.closeClients();
+                }
+            }
         }
     }
 

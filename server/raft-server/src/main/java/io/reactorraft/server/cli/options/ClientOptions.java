@@ -1,7 +1,10 @@
 package io.reactorraft.server.cli.options;
 
+import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -64,6 +67,8 @@ public final class ClientOptions {
             description = "A file whose first line is the password of the private key.")
     public @Nullable Path keyPassword;
 
+    private final List<HttpClient> opened = new CopyOnWriteArrayList<>();
+
     enum Output {
         TABLE,
         JSON
@@ -71,5 +76,19 @@ public final class ClientOptions {
 
     public boolean json() {
         return output == Output.JSON;
+    }
+
+    /** Builds an HTTP client that lasts until the command ends. */
+    public HttpClient open(HttpClient.Builder builder) {
+        HttpClient client = builder.build();
+        opened.add(client);
+        return client;
+    }
+
+    /** Closes the command's HTTP clients and their streams. Otherwise the JVM would wait 300 ms for their selectors at its exit. */
+    public void closeClients() {
+        for (HttpClient client : opened) {
+            client.shutdownNow();
+        }
     }
 }

@@ -76,12 +76,11 @@ public final class Endpoints {
         this.timeout = options.timeout;
         this.answeredLast = new AtomicInteger();
         this.security = ClientSecurity.of(options);
-        this.client = HttpClient.newBuilder()
+        this.client = options.open(HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
                 .connectTimeout(CONNECT)
                 .sslContext(security.tls())
-                .sslParameters(new SSLParameters()) // leaves the defaults to the context, without asking for them now
-                .build();
+                .sslParameters(new SSLParameters())); // leaves the defaults to the context, which reads them later
         String usual = options.authorities == null ? "http://" : "https://";
         this.members = FlagValues.list(options.endpoints).stream()
                 .filter(part -> !part.isEmpty()) // a comma too many does no harm here
