@@ -15,6 +15,8 @@ import tools.jackson.core.StreamReadFeature;
 import tools.jackson.core.exc.StreamConstraintsException;
 import tools.jackson.core.exc.StreamReadException;
 import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonFactoryBuilder;
+import tools.jackson.core.json.JsonWriteFeature;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
@@ -44,14 +46,18 @@ public final class Json {
             .maxTokenCount(MAX_REQUEST_TOKENS)
             .build();
 
-    private static final JsonFactory FACTORY = JsonFactory.builder()
-            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-            .build();
+    private static final JsonFactory FACTORY =
+            factory().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
     private static final JsonFactory OF_REQUESTS =
             FACTORY.rebuild().streamReadConstraints(REQUEST_LIMITS).build();
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
     private Json() {}
+
+    /** The server's JSON has a character beyond 16 bits, such as an emoji, as two escapes. Scripts may search for that spelling. */
+    public static JsonFactoryBuilder factory() {
+        return JsonFactory.builder().disable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8);
+    }
 
     /** A mapper that refuses what has anything twice, or behind its end. */
     public static ObjectMapper strict(MapperBuilder<?, ?> mapper) {

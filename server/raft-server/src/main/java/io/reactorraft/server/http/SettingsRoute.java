@@ -56,7 +56,7 @@ record SettingsRoute(RequestGate gate) {
                 case "history" -> change.setHistory(whole(name, value));
                 case "idempotencyWindow" ->
                     change.setIdempotencyWindowMillis(
-                            Durations.parse(value.asString()).toMillis());
+                            Durations.parse(value.asString(value.toString())).toMillis());
                 default ->
                     throw Problem.invalid(
                             name,

@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.Base64Variant;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
-import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.util.JsonGeneratorDelegate;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
@@ -22,7 +21,7 @@ import tools.jackson.dataformat.cbor.CBORMapper;
 /** The encoding of the data of requests and answers: the same documents, as text or as binary. */
 enum DataFormat {
     /** What a client gets that does not ask for anything else. */
-    JSON(JsonMapper.builder(JsonFactory.builder()
+    JSON(JsonMapper.builder(Json.factory()
             .streamReadConstraints(Json.REQUEST_LIMITS)
             .addDecorator((factory, plain) -> new QuickBase64(plain))
             .build())),

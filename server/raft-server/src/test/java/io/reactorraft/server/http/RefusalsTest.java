@@ -141,6 +141,7 @@ class RefusalsTest {
         all.add(invalid(set("{\"history\":1.5}"), "history", "whole number"));
         all.add(invalid(set("{\"idempotencyWindow\":\"25h\"}"), "idempotencyWindow", "between 1ms and 24h"));
         all.add(invalid(set("{\"idempotencyWindow\":\"1ms\"}"), "idempotencyWindow", "1s to 24h"));
+        all.add(invalid(set("{\"idempotencyWindow\":[1]}"), "idempotencyWindow", "[1]"));
         all.add(invalid(set("{\"version\":2}"), "version", "only rises"));
         all.add(invalid(set("{\"leaseReads\":1}"), "leaseReads", "true or false"));
         all.add(new Refusal(

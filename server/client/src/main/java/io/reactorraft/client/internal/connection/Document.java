@@ -17,10 +17,14 @@ import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonWriteFeature;
 
 /** An object of JSON, to a server or from a server. A field that is null counts as absent. One thread at a time. */
 public final class Document {
-    private static final JsonFactory JSON = new JsonFactory();
+    /** Writes a character beyond 16 bits as two escapes, as the servers do. */
+    private static final JsonFactory JSON = JsonFactory.builder()
+            .disable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8)
+            .build();
 
     private final Map<String, Object> fields = new LinkedHashMap<>();
 

@@ -73,8 +73,11 @@ public final class ExitCode {
             return oneLine(text(refused));
         }
         Throwable cause = failure.getCause();
-        return oneLine(text(failure)
-                + (cause == null ? "" : ": " + (cause instanceof FileSystemException ? text(cause) : cause)));
+        String text = text(failure);
+        if (cause == null || text(cause).startsWith(text)) { // such a cause would only repeat the message
+            return oneLine(text);
+        }
+        return oneLine(text + ": " + (cause instanceof FileSystemException ? text(cause) : cause));
     }
 
     private static String oneLine(String text) {

@@ -55,10 +55,12 @@ final class EntryFields {
     /** Whether a number is there and is not 0. Some tools put a number of 64 bits in quotes, and others round it. */
     static boolean isSet(JsonNode entry, String field) {
         JsonNode number = entry.path(field);
-        if (entry.hasNonNull(field) && !number.isNumber() && !number.asString().matches("-?[0-9]+")) {
+        if (entry.hasNonNull(field)
+                && !number.isNumber()
+                && !number.asString("").matches("-?[0-9]+")) {
             throw new IllegalArgumentException("'" + field + "' must be a number");
         }
-        return number.asDouble() != 0;
+        return entry.hasNonNull(field) && number.asDouble(Double.POSITIVE_INFINITY) != 0;
     }
 
     /** Also with a blank before the time, and without a colon in the offset, as {@code date} prints them. */

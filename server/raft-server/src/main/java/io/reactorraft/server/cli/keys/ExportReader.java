@@ -116,9 +116,9 @@ final class ExportReader {
     }
 
     private static boolean isBareFolder(JsonNode entry) {
-        return entry.path("key").asString().endsWith("/")
+        return entry.path("key").asString("").endsWith("/")
                 && entry.propertyStream().allMatch(field -> OF_CONSUL_KEY.contains(field.getKey()))
-                && (!entry.hasNonNull("value") || "".equals(entry.path("value").stringValue()));
+                && (!entry.hasNonNull("value") || "".equals(entry.path("value").stringValue(null)));
     }
 
     private void readOurKey(JsonNode entry, Instant now) {
@@ -142,8 +142,8 @@ final class ExportReader {
         if (answer.hasNonNull("kvs") && !answer.path("kvs").isArray()) {
             throw input.unexpected("'kvs' is not an array");
         }
-        if (answer.path("more").asBoolean()) {
-            long count = answer.path("count").asLong();
+        if (answer.path("more").asBoolean(false)) {
+            long count = answer.path("count").asLong(0);
             remarks.addOnTheFile(input.name() + " is incomplete: etcd stopped at a limit, after " + Steps.keys(etcdKeys)
                     + (count > etcdKeys ? " of " + count : "") + "; export without --limit to get all");
         }

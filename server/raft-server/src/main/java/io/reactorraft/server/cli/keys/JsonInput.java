@@ -56,7 +56,7 @@ final class JsonInput implements AutoCloseable {
             this.parser = MAPPER.createParser(emptyIfOnlyMark(content));
         } catch (JacksonException noKnownEncoding) {
             content.close();
-            throw notJson(reason(noKnownEncoding));
+            throw notJson(noKnownEncoding.getOriginalMessage());
         }
     }
 

@@ -1,8 +1,10 @@
 package io.reactorraft.server.cli.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchIOException;
 
 import io.reactorraft.RaftException;
+import io.reactorraft.server.api.Json;
 import io.reactorraft.spi.StartRefusedException;
 import io.reactorraft.spi.StartRefusedException.Kind;
 import java.io.IOException;
@@ -69,6 +71,13 @@ class ExitCodeTest {
         assertThat(ExitCode.line(new NoSuchFileException("a/b"))).isEqualTo("a/b: there is no such file or folder");
         assertThat(ExitCode.line(new UncheckedIOException("it failed", new AccessDeniedException("a"))))
                 .isEqualTo("it failed: a: this user has no permission to use it");
+    }
+
+    @Test
+    void anAnswerThatIsNoJsonIsToldOnce() {
+        assertThat(ExitCode.line(catchIOException(() -> Json.parse(new byte[] {'<'}))))
+                .containsOnlyOnce("Unexpected character")
+                .doesNotContain("Exception");
     }
 
     @Test

@@ -99,7 +99,7 @@ class ExportReaderTest {
         assertThatThrownBy(() -> read("{'a':1.10}")).hasMessageContaining("'a' is not a text: put it in quotes");
         assertThatThrownBy(() -> read("{'a':null}")).hasMessageContaining("'a' is not a text");
         assertThatThrownBy(() -> read("{'kvs':[{}]}")).hasMessageContaining("no nested values");
-        assertThatThrownBy(() -> read("{'a':'1','a':'2'}")).hasMessageContaining("Duplicate field 'a'");
+        assertThatThrownBy(() -> read("{'a':'1','a':'2'}")).hasMessageContaining("Duplicate Object property \"a\"");
     }
 
     @ParameterizedTest
@@ -182,6 +182,9 @@ class ExportReaderTest {
                 "{'kvs':[{'key':<a>,'value':<1>}] | it is cut off",
                 "{'kvs':[{'key':'a/b','value':<1>}]} | 'key' is not base64 with padding, as etcd writes it",
                 "{'kvs':[{'key':<a>,'value':<1>,'lease':'694d'}]} | 'lease' must be a number",
+                "{'kvs':[{'key':<a>,'value':<1>,'lease':{}}]} | 'lease' must be a number",
+                "{'key':{},'value':<1>} | 'key' must be a string",
+                "{'key':'a/','value':1} | 'value' must be a string",
                 "{'kvs':{'key':<a>}} | 'kvs' is not an array",
                 "{'kvs':[null]} | is not a JSON object",
                 "{'header':{},'prev_kvs':[]} | unknown field 'prev_kvs'",
@@ -192,7 +195,9 @@ class ExportReaderTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "\r\n", "\uFEFF", "\uFEFF\r\n", "[]", "{'header':{'revision':1}}"})
+    @ValueSource(
+            strings = {"", "\r\n", "\uFEFF", "\uFEFF\r\n", "[]", "{'header':{'revision':1}}", "{'header':{},'more':[]}"
+            })
     void aFileWithoutKeysGetsAWarning(String json) throws IOException {
         assertThat(read(json)).isEmpty();
         assertThat(told()).contains("keys.json is empty");
