@@ -25,42 +25,36 @@ public final class Problems {
      * @param write whether the request may have changed anything, had it gone through
      */
     public static Problem of(Throwable error, boolean write) {
-        if (error instanceof Problem problem) {
-            return problem;
-        }
-        if (error instanceof RevisionException revision) {
-            return Problem.at(
-                    revision.isCompacted() ? ProblemType.COMPACTED : ProblemType.REVISION_AHEAD,
-                    "revision",
-                    text(error));
-        }
-        if (error instanceof RaftException.NotLeader notLeader) {
-            Member leader = notLeader.leader();
-            return Problem.noLeader(text(error), leader == null ? null : leader.id());
-        }
-        if (error instanceof RaftException.Overloaded overloaded) {
-            return overloaded.isDiskFull()
-                    ? Problem.diskFull(text(error), overloaded.retryAfter())
-                    : Problem.overloaded(text(error), overloaded.retryAfter());
-        }
-        if (error instanceof RaftException.Rejected rejected) {
-            return Problem.of(type(rejected.membership()), text(error));
-        }
-        if (error instanceof RaftException.Stopped) {
-            return Problem.notReady(text(error));
-        }
-        if (error instanceof RaftException.OutcomeUnknown unknown && unknown.isOvertaken()) {
-            return Problem.unknown(ProblemType.REFUSED, text(error)); // waiting and asking again are of no use
-        }
-        if (error instanceof RaftException.OutcomeUnknown || error instanceof TimeoutException) {
+        return switch (error) {
+            case Problem problem -> problem;
+            case RevisionException revision ->
+                Problem.at(
+                        revision.isCompacted() ? ProblemType.COMPACTED : ProblemType.REVISION_AHEAD,
+                        "revision",
+                        text(error));
+            case RaftException.NotLeader notLeader -> {
+                Member leader = notLeader.leader();
+                yield Problem.noLeader(text(error), leader == null ? null : leader.id());
+            }
+            case RaftException.Overloaded full
+            when full.isDiskFull() -> Problem.diskFull(text(error), full.retryAfter());
+            case RaftException.Overloaded busy -> Problem.overloaded(text(error), busy.retryAfter());
+            case RaftException.Rejected rejected -> Problem.of(type(rejected.membership()), text(error));
+            case RaftException.Stopped _ -> Problem.notReady(text(error));
+            // Waiting and asking again are of no use.
+            case RaftException.OutcomeUnknown unknown
+            when unknown.isOvertaken() -> Problem.unknown(ProblemType.REFUSED, text(error));
             // A read has no outcome that anybody could miss: it just did not come in time.
-            return write
-                    ? Problem.unknown(ProblemType.OUTCOME_UNKNOWN, text(error))
-                    : Problem.of(ProblemType.TIMEOUT, text(error));
-        }
-        LOG.error("A request failed in a way that nobody foresaw", error);
-        String detail = "see the server's log";
-        return write ? Problem.unknown(ProblemType.INTERNAL, detail) : Problem.of(ProblemType.INTERNAL, detail);
+            case RaftException.OutcomeUnknown _, TimeoutException _ ->
+                write
+                        ? Problem.unknown(ProblemType.OUTCOME_UNKNOWN, text(error))
+                        : Problem.of(ProblemType.TIMEOUT, text(error));
+            default -> {
+                LOG.error("A request failed in a way that nobody foresaw", error);
+                String detail = "see the server's log";
+                yield write ? Problem.unknown(ProblemType.INTERNAL, detail) : Problem.of(ProblemType.INTERNAL, detail);
+            }
+        };
     }
 
     /** Translates the error of a request that needs a later version of the rules. Other errors pass unchanged. */

@@ -59,16 +59,12 @@ record WatchRoute(RequestGate gate, EventStream.Settings streams) {
     }
 
     private static ByteString event(WatchEvent event) {
-        if (event instanceof WatchEvent.Batch batch) {
-            return joined(batch.encoded(ENCODING));
-        }
-        if (event instanceof WatchEvent.Bookmark bookmark) {
-            return ByteString.copyFromUtf8("id: " + bookmark.revision() + "\n\n");
-        }
-        if (event instanceof WatchEvent.Lagged lagged) {
-            return ByteString.copyFromUtf8("event: lagged\ndata: {\"resume\":" + lagged.resume() + "}\n\n");
-        }
-        throw new AssertionError("an event that nobody knows: " + event);
+        return switch (event) {
+            case WatchEvent.Batch batch -> joined(batch.encoded(ENCODING));
+            case WatchEvent.Bookmark bookmark -> ByteString.copyFromUtf8("id: " + bookmark.revision() + "\n\n");
+            case WatchEvent.Lagged lagged ->
+                ByteString.copyFromUtf8("event: lagged\ndata: {\"resume\":" + lagged.resume() + "}\n\n");
+        };
     }
 
     /** A batch is one write. The client sees ordinary events. */

@@ -43,16 +43,16 @@ final class ClientMessages {
     }
 
     private static void requireKnown(Object value) {
-        if (value instanceof List<?> values) {
-            values.forEach(ClientMessages::requireKnown);
-        } else if (value instanceof Message message) {
-            if (!message.getUnknownFields().isEmpty()) {
+        switch (value) {
+            case List<?> values -> values.forEach(ClientMessages::requireKnown);
+            case Message message
+            when !message.getUnknownFields().isEmpty() ->
                 throw unknown("a field of " + message.getDescriptorForType().getName());
-            }
-            message.getAllFields().values().forEach(ClientMessages::requireKnown);
-        } else if (value instanceof EnumValueDescriptor constant
-                && constant.getType().findValueByNumber(constant.getNumber()) == null) {
-            throw unknown("a value of " + constant.getType().getName());
+            case Message message -> message.getAllFields().values().forEach(ClientMessages::requireKnown);
+            case EnumValueDescriptor constant
+            when constant.getType().findValueByNumber(constant.getNumber()) == null ->
+                throw unknown("a value of " + constant.getType().getName());
+            default -> {}
         }
     }
 

@@ -60,9 +60,13 @@ record WatchRoute(RequestGate gate, Routes.Client client) {
             case JSON -> JSON;
             case CBOR -> CBOR;
         };
-        List<byte[]> events = event instanceof WatchEvent.Batch changes
-                ? changes.encoded(wire.change())
-                : List.of(format.bytes(position(event)));
+        List<byte[]> events = switch (event) {
+            case WatchEvent.Batch changes -> changes.encoded(wire.change());
+            case WatchEvent.Bookmark bookmark ->
+                List.of(format.bytes(Json.object().put("event", "bookmark").put("revision", bookmark.revision())));
+            case WatchEvent.Lagged lagged ->
+                List.of(format.bytes(Json.object().put("event", "lagged").put("resume", lagged.resume())));
+        };
         if (batch == null) {
             return events;
         }
@@ -92,15 +96,5 @@ record WatchRoute(RequestGate gate, Routes.Client client) {
         return Json.object()
                 .put("event", changed.change().isDelete() ? "delete" : "put")
                 .setAll(Documents.change(changed));
-    }
-
-    private static ObjectNode position(WatchEvent event) {
-        if (event instanceof WatchEvent.Bookmark bookmark) {
-            return Json.object().put("event", "bookmark").put("revision", bookmark.revision());
-        }
-        if (event instanceof WatchEvent.Lagged lagged) {
-            return Json.object().put("event", "lagged").put("resume", lagged.resume());
-        }
-        throw new AssertionError("an event that nobody knows: " + event);
     }
 }
