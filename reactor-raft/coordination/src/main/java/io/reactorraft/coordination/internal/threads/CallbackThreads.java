@@ -14,6 +14,9 @@ import reactor.core.scheduler.Scheduler;
  * Runs the subscribers of a client. One thread runs all tasks while it keeps up. If a task has waited for {@link #TIMEOUT_MILLIS}, one more
  * thread begins. So a subscriber that blocks delays the others for a moment, and a burst of answers starts no crowd of threads. The client
  * bounds its requests and streams, and with them the tasks.
+ *
+ * <p>These are platform threads. A virtual thread that computes is never preempted, so one busy subscriber per core would hold up all
+ * answers of the client, and even its timeouts.
  */
 public final class CallbackThreads implements Executor {
 
