@@ -278,7 +278,7 @@ class StreamsTest {
         cluster.server("s1").release = release;
 
         assertThat(failure(keys.get("a").toFuture()))
-                .hasMessageContainingAll("s1:1", "release 0.6 or earlier", "upgrade the servers to 0.7");
+                .hasMessageContainingAll("s1:1", "too old", "upgrade the servers to release 0.8");
     }
 
     @ParameterizedTest

@@ -59,7 +59,7 @@ public final class LockAnswers {
 
     /** Proposes an operator's command about a job or a lock, once the members know such commands. */
     public static Mono<Result> ofOperator(Replica replica, Command command, Duration timeout) {
-        Mono<Result> result = replica.requireClientCommands("jobs and freed locks", ProblemType.NOT_READY, timeout)
+        Mono<Result> result = replica.requireClientCommands("jobs and freed locks", timeout)
                 .then(Mono.defer(() -> replica.sessions().backend().propose(command)));
         return within(timeout, result, "the change");
     }

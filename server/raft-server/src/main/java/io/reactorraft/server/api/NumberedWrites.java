@@ -22,20 +22,13 @@ public final class NumberedWrites {
     public static Mono<Long> open(Replica replica, Duration timeout) {
         return Mono.fromSupplier(() -> RANDOM.nextLong(1, ID_BOUND))
                 .subscribeOn(RaftSchedulers.blocking()) // it reads a device
-                .flatMap(writer -> change(replica, Commands.openWriter(writer), ProblemType.UPGRADE_NEEDED, timeout)
-                        .thenReturn(writer));
+                .flatMap(writer ->
+                        change(replica, Commands.openWriter(writer), timeout).thenReturn(writer));
     }
 
-    /**
-     * As {@link Operations#change}, for the commands of an open writer. All members knew writers when it was opened, so its client waits for a
-     * member that has yet to learn that.
-     */
+    /** As {@link Operations#change}, once all members know writers. */
     public static Mono<Result> change(Replica replica, Command command, Duration timeout) {
-        return change(replica, command, ProblemType.NOT_READY, timeout);
-    }
-
-    private static Mono<Result> change(Replica replica, Command command, ProblemType ifUntold, Duration timeout) {
-        return replica.requireClientCommands("numbered writes", ifUntold, timeout)
+        return replica.requireClientCommands("numbered writes", timeout)
                 .then(Operations.change(replica, command, timeout));
     }
 

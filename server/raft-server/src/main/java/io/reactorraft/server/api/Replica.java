@@ -68,27 +68,24 @@ public record Replica(
      * Completes if all members know the commands of the Java client, which came with version 2 of the coordination.
      *
      * @param what the feature that the client has asked for, in the plural
-     * @param ifSilent the problem while a member has not answered. The client waits at {@link ProblemType#NOT_READY}. At
-     *     {@link ProblemType#UPGRADE_NEEDED}, a client of 0.7 works without the commands
      */
-    public Mono<Void> requireClientCommands(String what, ProblemType ifSilent, Duration timeout) {
+    public Mono<Void> requireClientCommands(String what, Duration timeout) {
         if (rulesVersion() >= 2) {
             return Mono.empty();
         }
         return LockAnswers.within(timeout, node.readIndex(Consistency.LINEARIZABLE), "the read") // this member may lag
                 .onErrorMap(error -> Problems.of(error, false))
                 .map(index -> node.status())
-                .doOnNext(now -> requireSecondVersion(part(now), what, ifSilent))
+                .doOnNext(now -> requireSecondVersion(part(now), what))
                 .then();
     }
 
-    private static void requireSecondVersion(RaftStatus.Part part, String what, ProblemType ifSilent) {
+    private static void requireSecondVersion(RaftStatus.Part part, String what) {
         if (part.version() < 2) {
-            throw part.heldUpBy().isEmpty()
-                    ? Problem.notReady("the members are about to agree on " + what)
-                    : Problem.of(
-                            ifSilent,
-                            what + " wait for these members, which have not answered yet: "
+            throw Problem.notReady(
+                    part.heldUpBy().isEmpty()
+                            ? "the members are about to agree on " + what
+                            : what + " wait for these members, which have not answered yet: "
                                     + String.join(", ", part.heldUpBy()));
         }
     }
@@ -100,7 +97,7 @@ public record Replica(
         }
         String what = "transactions, keys that end by themselves and compaction";
         String late = "the members have not agreed on transactions within the request timeout";
-        return requireClientCommands(what, ProblemType.NOT_READY, timeout)
+        return requireClientCommands(what, timeout)
                 // A cluster that has just started gets more time.
                 .onErrorComplete(error -> error instanceof Problem problem && problem.type() == ProblemType.NOT_READY)
                 .then(sessions.agreeOnTransactions())

@@ -86,8 +86,7 @@ record LockRoutes(RequestGate gate, PortAccess portAccess) {
         long caller = permit.caller().id();
         // The first version of the rules does not remember who has opened a session.
         Mono<Void> remembersCaller = caller != 0
-                ? replica.requireClientCommands(
-                        "sessions of callers with tokens", ProblemType.NOT_READY, exchange.remaining())
+                ? replica.requireClientCommands("sessions of callers with tokens", exchange.remaining())
                 : Mono.empty();
         return SessionParameters.read(exchange)
                 .doOnNext(asked -> permit.require(Need.ofClientName(asked.client())))

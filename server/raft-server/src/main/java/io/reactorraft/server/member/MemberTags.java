@@ -20,9 +20,6 @@ final class MemberTags {
     /** The two addresses have the ports that were bound. */
     static Map<String, String> of(ServerConfig config, HostPort http, @Nullable HostPort rsocket) {
         Map<String, String> tags = new TreeMap<>(Map.of("reactor-raft.exclusive", NOT_FOR_APPLICATIONS));
-        // Without this tag, a member of 0.7 raises an alarm that this member cannot read prefixes in its file of
-        // tokens.
-        tags.put("knows-prefixes", "true");
         HostPort httpAddress = config.httpAdvertise() == null ? http : config.httpAdvertise();
         if (!httpAddress.isWildcard()) {
             tags.put("http", (config.ports().security().clients() == null ? "http://" : "https://") + httpAddress);

@@ -112,8 +112,7 @@ record CoordinationRoutes(RequestGate gate, Duration timeout, Routes.Client clie
 
     private Mono<ClientSessions> sessions() {
         Replica replica = gate.pass();
-        return replica.requireClientCommands(WHAT, ProblemType.NOT_READY, timeout)
-                .thenReturn(replica.sessions());
+        return replica.requireClientCommands(WHAT, timeout).thenReturn(replica.sessions());
     }
 
     private static Problem refused(Throwable rejected) {

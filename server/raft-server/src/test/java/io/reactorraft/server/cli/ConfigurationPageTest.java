@@ -52,9 +52,7 @@ class ConfigurationPageTest {
         if (name.matches("initial-cluster|found-without|join|learner|force-new-cluster")) {
             return "bootstrap";
         }
-        return name.matches(".*-tls-.*|http-tokens|http-own-sessions|transition|insecure")
-                ? "security"
-                : "other settings";
+        return name.matches(".*-tls-.*|http-tokens|transition|insecure") ? "security" : "other settings";
     }
 
     private static void check(String table, List<OptionSpec> options) {

@@ -51,7 +51,6 @@ class MistypedTextTest {
             Map.entry("sync", "batch"),
             Map.entry("log-format", "json"),
             Map.entry("learner", "false"),
-            Map.entry("http-own-sessions", "false"),
             Map.entry("halt-on-other-outcome", "true"),
             Map.entry("insecure", "peer"),
             Map.entry("transition", "peer"));

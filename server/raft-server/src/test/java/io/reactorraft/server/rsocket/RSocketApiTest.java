@@ -172,14 +172,14 @@ class RSocketApiTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {
-                "writer.open | {} | upgrade-needed",
-                "writer.close | {\"writer\":1} | not-ready",
-                "kv.delete | {\"key\":\"a\",\"writer\":1,\"number\":1} | not-ready"
+                "writer.open | {}",
+                "writer.close | {\"writer\":1}",
+                "kv.delete | {\"key\":\"a\",\"writer\":1,\"number\":1}"
             })
-    void nothingOfWritersReachesTheLogBeforeAllMembersHaveAnswered(String route, String data, String whileSilent) {
+    void nothingOfWritersReachesTheLogBeforeAllMembersHaveAnswered(String route, String data) {
         node.rules(1, "n2");
         StepVerifier.create(client.requestResponse(payload(route, data)))
-                .expectErrorSatisfies(error -> assertThat(error).hasMessageContainingAll(whileSilent, "n2"))
+                .expectErrorSatisfies(error -> assertThat(error).hasMessageContainingAll("not-ready", "n2"))
                 .verify(SOON);
 
         assertThat(ask("kv.put", "{\"key\":\"a\",\"value\":\"MQ==\"}")

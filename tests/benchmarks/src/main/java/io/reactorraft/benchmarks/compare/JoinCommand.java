@@ -63,7 +63,7 @@ public final class JoinCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "NAME",
             description =
-                    "reactor-raft, sofa-jraft, or the raft-server.jar of a build from 0.6 on (default: ${DEFAULT-VALUE}).")
+                    "reactor-raft, sofa-jraft, or the raft-server.jar of another build (default: ${DEFAULT-VALUE}).")
     private List<String> systems = List.of("reactor-raft", "sofa-jraft");
 
     @Option(names = "--state", paramLabel = "MIB", description = "All keys and values (default: ${DEFAULT-VALUE}).")

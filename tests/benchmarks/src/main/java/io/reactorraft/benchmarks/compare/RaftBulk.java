@@ -14,8 +14,6 @@ import reactor.core.publisher.Sinks;
  * An embedded member whose commands all go through one call of {@link RaftNode#proposeAll}. The writes in flight wait in the source of that
  * stream, so the node decides how many are under way. A latency includes that wait.
  *
- * <p>This class also runs on builds that lack it, so it uses only what release 0.6 and its benchmarks have.
- *
  * <p><b>Threads.</b> One caller at a time; results arrive on a thread of the node.
  */
 public final class RaftBulk implements Contender.Writes {

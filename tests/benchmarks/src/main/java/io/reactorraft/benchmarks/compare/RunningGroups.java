@@ -22,8 +22,6 @@ final class RunningGroups {
     private static final Duration CATCH_UP = Duration.ofSeconds(20);
 
     private static final Duration PATIENCE = Duration.ofMinutes(1);
-    /** Beyond the usual patience, because release 0.6 takes over a minute to start 1,000 groups. */
-    private static final Duration SLOW_ANSWER = Duration.ofMinutes(2);
 
     static final Duration BETWEEN_QUESTIONS = Duration.ofMillis(200);
 
@@ -196,7 +194,7 @@ final class RunningGroups {
     static List<ResultLine> answers(List<NodeProcess> processes) throws InterruptedException {
         List<ResultLine> answers = new ArrayList<>();
         for (NodeProcess process : processes) {
-            answers.add(ResultLine.parse(RunningSystem.await(process, "groups", SLOW_ANSWER)));
+            answers.add(ResultLine.parse(RunningSystem.await(process, "groups", PATIENCE)));
         }
         return answers;
     }

@@ -45,7 +45,6 @@ final class DatabaseGroup implements AutoCloseable {
                 .clusterId(name)
                 .listen("127.0.0.1:0")
                 .part("coordination", Coordination.state())
-                .stateMayBeLost() // for release 0.7
                 .build();
         stores.add(store);
         nodes.add(node);

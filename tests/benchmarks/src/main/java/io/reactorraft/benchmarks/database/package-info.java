@@ -1,4 +1,4 @@
-/** Measures a group in PostgreSQL, beside that database's own transactions. It uses only what release 0.7 has too. */
+/** Measures a group in PostgreSQL, beside that database's own transactions. */
 @NullMarked
 package io.reactorraft.benchmarks.database;
 

@@ -93,9 +93,8 @@ public final class Failure extends RuntimeException {
     }
 
     public static Failure oldServer() {
-        String why = "the server runs release 0.6 or earlier, which this client does not support:"
-                + " upgrade the servers to 0.7 or later first";
-        return new Failure(MISCONFIGURED, why, false, new Document());
+        return misconfigured(
+                "the server is too old for this client: upgrade the servers to release 0.8 or later first");
     }
 
     /** Reads the error with which a server has answered. */

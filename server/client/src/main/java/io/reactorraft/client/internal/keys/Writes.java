@@ -135,7 +135,7 @@ public final class Writes {
                 Write::settle);
     }
 
-    /** A server of release 0.7 answers "upgrade-needed" while an old cluster has yet to agree on numbered writes. */
+    /** A server of release 0.8 answers "upgrade-needed" while a cluster with old data has yet to agree on numbered writes. */
     private synchronized Mono<Writer> opening(Connection connection) {
         if (opening == null) {
             opening = connection

@@ -31,7 +31,7 @@ public record ClusterView(
     }
 
     private static ClusterView read(Document cluster) {
-        if (!cluster.isTrue("watchBatches")) { // no earlier release than 0.7 sends this field
+        if (!cluster.isTrue("watchBatches")) { // a server without this field cannot serve this client
             throw Failure.oldServer();
         }
         Map<String, HostPort> members = new TreeMap<>();

@@ -84,14 +84,6 @@ public final class ServeOptions {
     String httpHosts = "";
 
     @Option(
-            names = "--http-own-sessions",
-            fallbackValue = FlagValues.YES,
-            defaultValue = "true",
-            description =
-                    "Not needed, because a session always belongs to its client. With tokens, false is" + " refused.")
-    boolean httpOwnSessions = true;
-
-    @Option(
             names = "--rsocket-listen",
             paramLabel = "HOST:PORT",
             description = "The address on which this member listens for RSocket clients. The Java client needs this"

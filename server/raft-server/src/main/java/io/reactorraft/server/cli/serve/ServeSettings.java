@@ -72,7 +72,7 @@ public final class ServeSettings {
                 self == null && options.peerAdvertise == null && listen.isWildcard(),
                 "--peer-advertise is missing: nobody can connect to --peer-listen " + listen);
         checkPeerAddresses(listen);
-        SecurityFiles security = security(listen, members);
+        SecurityFiles security = ExposureCheck.check(options, listen, members);
         return new ServerConfig(
                 identity.id(),
                 identity.dataDir(),
@@ -95,15 +95,6 @@ public final class ServeSettings {
                 force(report),
                 options.leaderPriority,
                 options.haltOnOtherOutcome);
-    }
-
-    private SecurityFiles security(HostPort peerListen, List<Member> members) {
-        SecurityFiles files = ExposureCheck.check(options, peerListen, members);
-        refuse(
-                !options.httpOwnSessions && files.tokens() != null,
-                "--http-own-sessions cannot be false, because a session always belongs to its client: remove the"
-                        + " setting, and use an admin token to end the sessions of other clients");
-        return files;
     }
 
     private ServerConfig.@Nullable Force force(Consumer<String> report) {

@@ -167,16 +167,6 @@ class ServeSettingsTest {
         refused("", "--transition: 'all' is not peer, http or tokens");
     }
 
-    @Test
-    void sessionsCannotBeOpenedToOtherTokens() {
-        options.security.tokens = Path.of("tokens");
-        assertThat(ServeSettings.check(options, line -> {}).ports().security().tokens())
-                .isNotNull();
-
-        options.httpOwnSessions = false;
-        refused("", "--http-own-sessions cannot be false");
-    }
-
     private void accepted(String insecure) {
         options.insecure = insecure;
         assertThat(ServeSettings.check(options, line -> {}).id()).isEqualTo("n1");
