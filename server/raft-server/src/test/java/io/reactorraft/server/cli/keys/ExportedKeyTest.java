@@ -54,7 +54,7 @@ class ExportedKeyTest {
                 "{'key':'b','val | it is cut off",
                 "{'key':'grüße','text':''} | save the file as UTF-8",
                 "{'key':'a','text':''} | is in line 1 already",
-                "{'key':'b','key':'c','text':''} | Duplicate field",
+                "{'key':'b','key':'c','text':''} | Duplicate Object property",
                 "{'key':'b'} | 'value' is missing",
                 "{'key':'b','value':'42'} | plain text belongs in 'text'",
                 "{'key':'b','value':'','text':''} | has both",
