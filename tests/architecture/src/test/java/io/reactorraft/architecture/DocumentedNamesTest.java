@@ -2,7 +2,6 @@ package io.reactorraft.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaCodeUnit;
@@ -10,7 +9,6 @@ import com.tngtech.archunit.core.domain.JavaMember;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import io.reactorraft.server.cli.CommandLineInterface;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -20,6 +18,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Each name that the manual of release 0.8 shows still exists, or the changelog of a later release names it. The lists in the release's
@@ -51,15 +50,16 @@ class DocumentedNamesTest {
 
     /** The metadata may keep a property that has no effect any more, so that editors can mark it. Such a property does not count. */
     @Test
-    void everyPropertyExistsOrIsInTheChangelog() throws IOException {
+    void everyPropertyExistsOrIsInTheChangelog() {
         Path metadata = Pages.ROOT.resolve(
                 "server/spring/autoconfigure/target/classes/META-INF/spring-configuration-metadata.json");
-        List<String> present = new ObjectMapper()
+        List<String> present = new JsonMapper()
                 .readTree(metadata.toFile())
                 .path("properties")
                 .valueStream()
-                .filter(property -> !property.at("/deprecation/level").asText().equals("error"))
-                .map(property -> property.path("name").asText())
+                .filter(property ->
+                        !property.at("/deprecation/level").asString().equals("error"))
+                .map(property -> property.path("name").asString())
                 .toList();
 
         assertThat(recorded("properties.txt")
