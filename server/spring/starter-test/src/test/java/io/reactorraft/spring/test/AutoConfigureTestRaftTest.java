@@ -13,6 +13,7 @@ import io.reactorraft.spring.RaftLeadership;
 import io.reactorraft.testkit.TestRaft;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Objects;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -97,7 +98,7 @@ class AutoConfigureTestRaftTest {
     @Order(3)
     @SuppressWarnings("JUnitMethodInvoked") // the test is run once more, in another situation
     void timeAdvancesForSessionsAndLocksStillWork() {
-        Session<Long, Long> session = node.session().block(SOON);
+        Session<Long, Long> session = Objects.requireNonNull(node.session().block(SOON));
         locksWorkOnTheTestNode();
         raft.advanceTime(Duration.ofDays(30));
         assertThatExceptionOfType(RaftException.Rejected.class)

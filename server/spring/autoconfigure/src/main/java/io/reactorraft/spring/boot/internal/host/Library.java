@@ -30,7 +30,7 @@ public enum Library {
     }
 
     /** Fails if the application has an older version. Loads no class of the library. */
-    public void require() {
+    void require() {
         require(location());
     }
 
