@@ -202,7 +202,7 @@ groups:
           severity: page
         annotations:
           summary: "The replicas of {{ $labels.job }} differ"
-          action: "In your own application, do not replace the member, and do not stop or roll back a canary that has been the leader, because callers have received the leader's outcomes. Run the member with the release that the leader ran. With discovery, restart it only if another member has the state. In a raft-server cluster whose status names one member, save a copy of its data directory for a bug report, and replace the member. If the status names several, replace none yet, because their state may be the right one."
+          action: "In your own application, do not replace the member, and do not stop or roll back a canary that has been the leader, because callers have received the leader's outcomes. Run the member with the release that the leader ran. With discovery, restart it only if another member has the state. In a raft-server cluster where one member has the alarm, save a copy of its data directory for a bug report, and replace the member. If several members have the alarm, replace none yet, because their state may be the right one."
           runbook_url: "{{ $externalLabels.raft_repository_url }}server/docs/operating/troubleshooting.md#divergence-outcome-differs-raftreplicasdiffer"
       - alert: RaftTwoGroups
         expr: raft_alarm{kind="two-groups"} == 1

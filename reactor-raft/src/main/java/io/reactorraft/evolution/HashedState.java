@@ -14,7 +14,7 @@ import io.reactorraft.StateMachine;
  *
  * <p>A {@link io.reactorraft.machine.PureMachine} whose state codec is an {@link io.reactorraft.codec.ExactCodec}, such
  * as the starter's {@code JsonMachine}, is compared without this interface. If it implements this interface, its own
- * hash replaces the codec's.
+ * hash replaces the codec's. The coordination's tables, maps, locks and jobs are always compared.
  *
  * <p>The codec's hash is computed in the background. It is compared only between members whose state classes have the
  * same properties, so a rollout raises no false alarm.

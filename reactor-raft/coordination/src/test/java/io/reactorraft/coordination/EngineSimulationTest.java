@@ -85,6 +85,7 @@ class EngineSimulationTest {
             before.forEach((who, count) -> assertThat(after.get(who))
                     .as("writes of %s once all was well", who)
                     .isGreaterThan(count));
+            pass(3 * QUIET_STEPS); // until the second comparison of hashes, at whose alarm the simulation would fail
         }
 
         private void start(String id) {

@@ -5,11 +5,12 @@ import io.reactorraft.codec.ExactCodec;
 import io.reactorraft.evolution.HashedState;
 import io.reactorraft.internal.state.Wrapper;
 import io.reactorraft.machine.PureMachine;
+import io.reactorraft.spi.internal.BackgroundHash;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The hash of a {@link PureMachine} that is no {@link HashedState}, and whose state codec is an {@link ExactCodec}. */
-public final class DefaultHash<S> {
+public final class DefaultHash<S> implements BackgroundHash {
     private final PureMachine<S, ?, ?> machine;
     private final ExactCodec<S> codec;
 
@@ -29,14 +30,14 @@ public final class DefaultHash<S> {
         return machine.stateCodec() instanceof ExactCodec<S> exact ? new DefaultHash<>(machine, exact) : null;
     }
 
-    /** Captures the present state, on the apply thread. The state is immutable, so any thread that may block can hash it later. */
-    public LongSupplier capture() {
+    @Override
+    public LongSupplier captureHash() {
         S state = machine.state();
         return () -> codec.hash(state);
     }
 
-    /** Hashes can be compared only if their shapes are equal. May block. */
-    public long shape() {
+    @Override
+    public long hashShape() {
         return codec.hashShape();
     }
 }

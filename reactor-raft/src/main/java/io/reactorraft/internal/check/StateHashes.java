@@ -9,6 +9,8 @@ import io.reactorraft.internal.state.PartState;
 import io.reactorraft.internal.state.ReplicatedState;
 import io.reactorraft.internal.state.Wrapper;
 import io.reactorraft.proto.Check;
+import io.reactorraft.spi.internal.BackgroundHash;
+import io.reactorraft.spi.internal.BuiltInMachine;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -22,15 +24,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares the states of the state machines that implement {@link HashedState} or have a {@link DefaultHash}. One check has every member
- * hash its state, and a later check carries the leader's hashes.
+ * Compares the states of the state machines that implement {@link HashedState} or {@link BackgroundHash}, or have a
+ * {@link DefaultHash}. One check has every member hash its state, and a later check carries the leader's hashes.
  *
- * <p><b>Threads.</b> The apply thread calls {@link #apply}, and any thread the other methods. The {@link HashQueue} computes default hashes.
+ * <p><b>Threads.</b> The apply thread calls {@link #apply}, and any thread the other methods. The {@link HashQueue} computes background hashes.
  */
 final class StateHashes {
     private static final Logger LOG = LoggerFactory.getLogger(StateHashes.class);
 
     static final Duration INTERVAL = Duration.ofMinutes(1);
+
+    /** The leader waits so many times as long as a built-in state took to hash, so that hashing takes at most 1 % of one core. */
+    private static final int PAUSE_PER_HASH_TIME = 100;
+
+    /** A process that stood still during a hash must not end the comparisons. */
+    private static final Duration MAX_INTERVAL = Duration.ofHours(1);
 
     /** A replay meets a request for each minute of the log's history. It hashes for those among so many last entries. */
     static final long NEAR_THE_END = 8;
@@ -38,9 +46,13 @@ final class StateHashes {
     private final NodeContext node;
     private final ReplicatedState state;
     private final Map<PartState, HashedState> hashed = new LinkedHashMap<>();
-    private final Map<PartState, DefaultHash<?>> byDefault = new LinkedHashMap<>();
+    private final Map<PartState, BackgroundHash> inBackground = new LinkedHashMap<>();
     private final HashQueue queue;
     private volatile @Nullable Asked asked;
+    private volatile long intervalNanos = INTERVAL.toNanos();
+
+    /** Requests and answers then wait for the checks of those commands, so a group that only sends heartbeats writes no more entries. */
+    private volatile boolean expectsCommands;
 
     /** The latest request, until a check answers it. */
     private volatile @Nullable HashRound open;
@@ -61,17 +73,20 @@ final class StateHashes {
         this.queue = new HashQueue(node.threads().timers());
         state.machines().all().forEach(part -> {
             HashedState own = Wrapper.find(part.machine().state(), HashedState.class);
-            DefaultHash<?> ofCodec = DefaultHash.of(part.machine().state());
+            BackgroundHash builtIn = Wrapper.find(part.machine().state(), BackgroundHash.class);
+            BackgroundHash later =
+                    builtIn != null ? builtIn : DefaultHash.of(part.machine().state());
             if (own != null) {
                 hashed.put(part, own);
-            } else if (ofCodec != null) {
-                byDefault.put(part, ofCodec);
+            } else if (later != null) {
+                inBackground.put(part, later);
             }
         });
     }
 
+    /** Whether the leader must append a check for the hashes alone. */
     boolean hasWork(AppliedView view, long lastCommand) {
-        return unanswered(view) != null || isRequestDue(lastCommand);
+        return !expectsCommands && (unanswered(view) != null || isRequestDue(lastCommand));
     }
 
     /** Adds this leader's hashes to a check, or else a request for hashes if that is due. */
@@ -97,13 +112,14 @@ final class StateHashes {
     private boolean isRequestDue(long lastCommand) {
         Asked last = asked;
         HashRound own = open;
-        return !(hashed.isEmpty() && byDefault.isEmpty())
+        return !(hashed.isEmpty() && inBackground.isEmpty())
                 && (own == null || !own.isHashing())
                 && lastCommand > (last == null ? 0 : last.index)
-                && (last == null || node.nanoTime() - last.nanos >= INTERVAL.toNanos());
+                && (last == null || node.nanoTime() - last.nanos >= intervalNanos);
     }
 
     void apply(Check check, long index, long doubtfulUpTo) {
+        expectsCommands = hashed.isEmpty() && inBackground.values().stream().allMatch(BackgroundHash::expectsCommands);
         HashRound own = open;
         if (own != null && own.index == check.getHashedIndex()) {
             open = null;
@@ -133,10 +149,10 @@ final class StateHashes {
             }
         });
         List<Runnable> later = new ArrayList<>();
-        byDefault.forEach((part, codec) -> {
+        inBackground.forEach((part, source) -> {
             if (isBegun(part)) {
-                LongSupplier captured = codec.capture();
-                later.add(() -> add(hashes, part, () -> new Hash(part, key(part, codec), captured.getAsLong())));
+                LongSupplier captured = source.captureHash();
+                later.add(() -> add(hashes, part, () -> new Hash(part, key(part, source), paced(part, captured))));
             }
         });
         hashedNanos = node.nanoTime();
@@ -160,9 +176,28 @@ final class StateHashes {
                 : state.runtime().parts().getOrDefault(part.name(), 0);
     }
 
-    /** A member of another shape, or of release 0.7, looks for another key. So it compares nothing. */
-    private static String key(PartState part, DefaultHash<?> codec) {
-        return part.name() + '\0' + Long.toHexString(codec.shape());
+    /** A member of another shape looks for another key, so it compares nothing. Neither does a release that has no hash of the part. */
+    private static String key(PartState part, BackgroundHash source) {
+        return part.name() + '\0' + Long.toHexString(source.hashShape());
+    }
+
+    private long paced(PartState part, LongSupplier captured) {
+        long began = node.nanoTime();
+        long hash = captured.getAsLong();
+        if (isBuiltIn(part)) {
+            intervalNanos =
+                    intervalAfter(Duration.ofNanos(node.nanoTime() - began)).toNanos();
+        }
+        return hash;
+    }
+
+    static Duration intervalAfter(Duration hashTime) {
+        return Duration.ofNanos(
+                Math.clamp(hashTime.toNanos() * PAUSE_PER_HASH_TIME, INTERVAL.toNanos(), MAX_INTERVAL.toNanos()));
+    }
+
+    private static boolean isBuiltIn(PartState part) {
+        return Wrapper.find(part.machine().state(), BuiltInMachine.class) != null;
     }
 
     private void add(List<Hash> hashes, PartState part, Supplier<Hash> hash) {
@@ -210,11 +245,15 @@ final class StateHashes {
     }
 
     private void raise(Hash here, long ofLeader, Check check) {
+        String advice = isBuiltIn(here.part())
+                ? "The likely causes are a bug in Reactor Raft, or faulty hardware. Either of the two may be wrong: keep a copy"
+                        + " of their data directories,"
+                : "The likely causes are that apply() reads a clock, draws a random number or changes the state in"
+                        + " place, or that a member began from a snapshot that lacks a part of the state. Either of the two may"
+                        + " be wrong: fix the cause,";
         String message = "the hash of " + here.part().description() + " at index " + check.getHashedIndex() + " is "
-                + here.value() + " on this member, and was " + ofLeader + " on the leader " + check.getLeaderId()
-                + ". The likely causes are that apply() reads a clock, draws a random number or changes the state in"
-                + " place, or that a member began from a snapshot that lacks a part of the state. Either of the two may"
-                + " be wrong: fix the cause, compare what they read, and replace the member whose state is wrong";
+                + here.value() + " on this member, and was " + ofLeader + " on the leader " + check.getLeaderId() + ". "
+                + advice + " compare what they read, and replace the member whose state is wrong";
         if (alarmsByPart.put(here.part().name(), new Alarm(Alarm.Kind.STATE_DIFFERS, message)) == null) {
             LOG.error("{}: {}", node.settings().logPrefix(), message);
         }

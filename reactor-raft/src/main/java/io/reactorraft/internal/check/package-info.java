@@ -25,9 +25,9 @@
  * </ul>
  *
  * <p>Results are not compared, because equal results need not have equal bytes. For different effects of an accepted command, there are
- * the {@code StateHashes}.
+ * the {@code StateHashes}. They also compare the coordination, with its tables, and the server's store.
  *
- * <p><b>Threads.</b> The apply thread compares, and the loop asks for the next check. A thread that may block computes default hashes.
+ * <p><b>Threads.</b> The apply thread compares, and the loop asks for the next check. A thread that may block computes the hashes of immutable states.
  */
 @NullMarked
 package io.reactorraft.internal.check;

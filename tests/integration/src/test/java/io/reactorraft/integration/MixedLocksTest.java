@@ -66,14 +66,14 @@ class MixedLocksTest {
         JsonNode kept = members.get("n1", "/v1/locks/" + KEPT);
 
         exchange("n1", QuickStart.jar(), kept);
-        long whileMixed = appliedIndex();
         assertSecondRules("n1");
         assertSecondRules("n2");
         members.awaitLeading("n3"); // a released member leads the upgraded one, too
         assertSecondRules("n1");
         members.awaitLeading("n1");
         awaitNotedSilence();
-        assertAllReportOneHash(whileMixed);
+        members.awaitLeading("n3");
+        assertReleasedMembersReportOneHash(appliedIndex());
         exchange("n1", released, kept);
         assertSecondRules("n2");
         members.ids().forEach(id -> exchange(id, QuickStart.jar(), kept));
@@ -103,10 +103,11 @@ class MixedLocksTest {
         }));
     }
 
-    /** Once a minute the leader asks for the hashes, and each member computes its own with the code of its release. */
-    private void assertAllReportOneHash(long afterIndex) {
+    /** Once a minute a released leader asks for hashes by a command. The upgraded member applies the reports, and sends none. */
+    private void assertReleasedMembersReportOneHash(long afterIndex) {
         long[] seen = {afterIndex};
-        members.await("hashes of all members", SEVERAL_ROUNDS, new Seldom(() -> {
+        members.await("hashes of the released members", SEVERAL_ROUNDS, new Seldom(() -> {
+            lasting.forEach(LockClient::heartbeat); // a quiet state is not asked about
             if (appliedIndex() == seen[0]) {
                 return false;
             }
@@ -119,7 +120,7 @@ class MixedLocksTest {
                     .as("%s", reports)
                     .hasSizeLessThan(2);
             return reports.getIndex() > afterIndex
-                    && reports.getReportsCount() == members.ids().size();
+                    && reports.getReportsCount() == members.ids().size() - 1;
         }));
     }
 
@@ -131,6 +132,10 @@ class MixedLocksTest {
             members.ids().forEach(id -> states.add(MemberState.caughtUp(members, id)));
             return states.stream().map(MemberState::index).distinct().count() == 1;
         });
+        for (String id : members.ids()) {
+            assertThat(members.get(id, "/v1/status").path("alarms").toString())
+                    .doesNotContain("divergence", "state-differs", "outcome-differs");
+        }
         MemberState first = states.get(0);
         for (MemberState other : states) {
             assertThat(other.store()).isEqualTo(first.store());

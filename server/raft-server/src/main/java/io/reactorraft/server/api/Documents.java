@@ -18,7 +18,6 @@ import io.reactorraft.coordination.internal.store.proto.Cause;
 import io.reactorraft.coordination.internal.store.proto.Result;
 import io.reactorraft.coordination.internal.store.proto.Settings;
 import io.reactorraft.server.backup.Predecessor;
-import io.reactorraft.server.store.Divergence;
 import io.reactorraft.server.store.WatchEvent;
 import io.reactorraft.server.text.EnumNames;
 import java.time.Duration;
@@ -26,12 +25,17 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Builds the JSON responses, which are the same over HTTP and RSocket. Fields are only ever added. */
 public final class Documents {
+
+    /** An {@link Alarm} has only its message. */
+    private static final Pattern COMPARED_INDEX = Pattern.compile(" at index (\\d+)");
 
     private Documents() {}
 
@@ -248,7 +252,6 @@ public final class Documents {
                     .put("node", replica.node().id())
                     .put("message", alarm.message());
         }
-        divergence(alarms, replica.divergence());
         serverAlarms(alarms, replica);
         if (!withMessages) {
             alarms.forEach(
@@ -298,27 +301,15 @@ public final class Documents {
         for (ServerAlarm alarm : ServerAlarm.values()) {
             String message = alarm.message(replica);
             if (message != null) {
-                alarms.addObject()
+                ObjectNode shown = alarms.addObject()
                         .put("kind", EnumNames.of(alarm))
                         .put("node", replica.node().id())
                         .put("message", message);
+                Matcher index = COMPARED_INDEX.matcher(message);
+                if (alarm == ServerAlarm.DIVERGENCE && index.find()) {
+                    shown.put("index", Long.parseLong(index.group(1)));
+                }
             }
-        }
-    }
-
-    private static void divergence(ArrayNode alarms, @Nullable Divergence divergence) {
-        if (divergence == null) {
-            return;
-        }
-        for (String member : divergence.members()) {
-            ObjectNode alarm = alarms.addObject();
-            alarm.put("kind", "divergence");
-            alarm.put("node", member);
-            alarm.put("index", divergence.index());
-            alarm.put(
-                    "message",
-                    "the state of " + member + " differed at index " + divergence.index()
-                            + ": take it out of the cluster, keep its data, and replace it");
         }
     }
 

@@ -2,20 +2,15 @@ package io.reactorraft.server.api;
 
 import io.reactorraft.Alarm;
 import io.reactorraft.Consistency;
-import io.reactorraft.Member;
 import io.reactorraft.RaftNode;
 import io.reactorraft.RaftStatus;
 import io.reactorraft.coordination.internal.serving.ClientSessions;
 import io.reactorraft.coordination.internal.store.proto.Command;
 import io.reactorraft.coordination.internal.store.proto.Result;
-import io.reactorraft.server.store.Divergence;
 import io.reactorraft.server.store.KeyValueStore;
 import io.reactorraft.server.store.Watches;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
@@ -49,19 +44,6 @@ public record Replica(
     /** Whether the node raises this alarm now. Any thread. */
     public boolean raises(Alarm.Kind kind) {
         return node.status().alarms().stream().anyMatch(alarm -> alarm.kind() == kind);
-    }
-
-    /** Whose state was found to differ, of those that are still members; null: nobody's. Any thread. */
-    public @Nullable Divergence divergence() {
-        Divergence found = store.divergence();
-        if (found == null) {
-            return null;
-        }
-        Set<String> members =
-                node.membership().members().stream().map(Member::id).collect(Collectors.toSet());
-        List<String> left = found.members().stream().filter(members::contains).toList();
-        // Who is alone differs from nobody.
-        return left.isEmpty() || members.size() == 1 ? null : new Divergence(found.index(), left);
     }
 
     /**

@@ -58,7 +58,7 @@ public final class Server {
     private final Nodes nodes;
     private final String version;
     private final ServedState locks = new ServedState();
-    private final KeyValueStore store = new KeyValueStore(locks::hash);
+    private final KeyValueStore store = new KeyValueStore();
 
     /** One thread: it tells watchers, and compares replicas. */
     private final Scheduler background = Schedulers.newSingle("raft-watch", true);
@@ -151,7 +151,6 @@ public final class Server {
                 .readIndex(Consistency.LINEARIZABLE)
                 .retryWhen(Retry.fixedDelay(Long.MAX_VALUE, CATCH_UP))
                 .subscribe(index -> gate.caughtUp()));
-        checks.add(ReplicaCheck.run(replica, locks, background).subscribe());
         checks.add(new WatchCheck(replica.node().readIndex(Consistency.LINEARIZABLE), watches, background)
                 .run()
                 .subscribe());

@@ -167,7 +167,6 @@ public final class ServerMetrics implements AutoCloseable {
         showStore(replica, group);
         showKeys(replica, group);
         showCoordination(replica, group);
-        gauge("raft.alarm", ALARM, group.and("kind", "divergence"), replica, each -> each.divergence() == null ? 0 : 1);
         for (Alarm.Kind kind : Alarm.Kind.values()) {
             gauge("raft.alarm", ALARM, group.and("kind", EnumNames.of(kind)), replica, each -> alarm(each, kind));
         }

@@ -23,14 +23,13 @@ import io.reactorraft.coordination.internal.store.proto.Settings;
 import io.reactorraft.coordination.internal.store.proto.SettingsChange;
 import io.reactorraft.coordination.internal.store.proto.SnapshotHeader;
 import io.reactorraft.coordination.internal.store.proto.StoredWriter;
+import io.reactorraft.evolution.HashedState;
 import io.reactorraft.spi.internal.BuiltInMachine;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -42,7 +41,7 @@ import reactor.core.publisher.Mono;
  * So call {@link #view} through {@link io.reactorraft.RaftNode#read}. The view is immutable, and may be passed to other
  * threads.
  */
-public final class KeyValueStore implements StateMachine<Command, Result>, BuiltInMachine {
+public final class KeyValueStore implements StateMachine<Command, Result>, BuiltInMachine, HashedState {
 
     private static final Codec<Command> COMMANDS = codec(Command.parser());
     private static final Codec<Result> RESULTS = codec(Result.parser());
@@ -51,27 +50,12 @@ public final class KeyValueStore implements StateMachine<Command, Result>, Built
     private final KeyTable keys = new KeyTable(history);
     private final IdempotencyTable idempotency = new IdempotencyTable();
     private final Writers writers = new Writers();
-    private final Hashes hashes = new Hashes();
-    private final LongSupplier hashOfParts;
+    private final OldHashReports hashes = new OldHashReports();
     private final AtomicLong expiredKeys = new AtomicLong();
     private final AtomicLong keysEndedWithSession = new AtomicLong();
     private volatile Settings settings = StoreSettings.AT_FIRST;
     private volatile Runnable listener = () -> {};
     private volatile Owners owners = Owners.NONE;
-
-    /** A store that is all of its group's state. */
-    public KeyValueStore() {
-        this(() -> 0);
-    }
-
-    /**
-     * A store beside other parts of the state.
-     *
-     * @param hashOfParts is asked on the apply thread, and compared between replicas with {@link #hash}; 0 adds nothing
-     */
-    public KeyValueStore(LongSupplier hashOfParts) {
-        this.hashOfParts = hashOfParts;
-    }
 
     /**
      * Sets the listener that is called on the apply thread when the {@link #history} has advanced. The listener must be
@@ -178,20 +162,12 @@ public final class KeyValueStore implements StateMachine<Command, Result>, Built
         return writers.size();
     }
 
-    /** Returns the members whose state was found to differ, or null if there are none. Any thread. */
-    public @Nullable Divergence divergence() {
-        return hashes.divergence();
+    @Override
+    public long stateHash(int version) {
+        return hash();
     }
 
-    /**
-     * Returns the command that reports this replica's hash, or null if no hash was requested since the start or the
-     * last restore.
-     */
-    public @Nullable Command hashReport(String member) {
-        return hashes.report(member);
-    }
-
-    /** The hash of all that a snapshot holds; equal on replicas that applied the same entries. */
+    /** The hash of all that a snapshot holds. Each change updates it, so no key is read. */
     public long hash() {
         return hashWithoutWriters() + writers.hash();
     }
@@ -243,7 +219,7 @@ public final class KeyValueStore implements StateMachine<Command, Result>, Built
             }
             case SETTINGS -> set(entry, command.getSettings());
             case HASH_REQUEST -> {
-                hashes.requested(entry.index(), hash() + hashOfParts.getAsLong());
+                hashes.requested(entry.index());
                 yield done(entry).build();
             }
             case HASH_REPORT -> {

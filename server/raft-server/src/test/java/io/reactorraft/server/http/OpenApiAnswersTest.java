@@ -11,8 +11,6 @@ import io.reactorraft.RaftException;
 import io.reactorraft.RaftStatus.CatchUp;
 import io.reactorraft.Role;
 import io.reactorraft.coordination.internal.store.Commands;
-import io.reactorraft.coordination.internal.store.proto.Command;
-import io.reactorraft.coordination.internal.store.proto.HashReport;
 import io.reactorraft.coordination.proto.RunOutcome;
 import io.reactorraft.server.access.SecurityFiles;
 import io.reactorraft.server.api.Problem;
@@ -232,10 +230,12 @@ class OpenApiAnswersTest {
         http.node.succession(new Peer.Succession(0, null));
         call(200, "GET /v1/status");
 
-        diverge();
+        http.node.membership.add(Member.voter("n2", "n2:7001")).block(HttpFixture.SOON);
         http.node.contact(new Peer.Contact(
                 false, Instant.EPOCH, "refused", Instant.EPOCH, Duration.ofMillis(1), Duration.ofMillis(-2)));
-        http.node.alarms(new Alarm(Alarm.Kind.NO_LEADER, "nobody leads"));
+        http.node.alarms(
+                new Alarm(Alarm.Kind.NO_LEADER, "nobody leads"),
+                new Alarm(Alarm.Kind.STATE_DIFFERS, "the hashes at index 7 differ"));
         http.node.catchUps(new CatchUp("n1", CatchUp.Phase.RECEIVING, 100, 300, 40, Duration.ofSeconds(2)));
         http.node.leadership(4, Role.CANDIDATE, null);
         http.node.stall(Probes.STALLED);
@@ -243,21 +243,6 @@ class OpenApiAnswersTest {
         assertThat(call(200, "GET /v1/status").body()).contains("divergence", "votedFor", "cannotLead", "receiving");
         call(200, "GET /v1/leadership", "Accept", "application/json");
         List.of("/livez", "/livez/loop", "/readyz", "/readyz/leader").forEach(uri -> call(503, "GET " + uri));
-    }
-
-    private void diverge() {
-        List.of("n2", "n3")
-                .forEach(id ->
-                        http.node.membership.add(Member.voter(id, id + ":7001")).block(HttpFixture.SOON));
-        long index = requireNonNull(http.node.propose(Commands.requestHashes()).block(HttpFixture.SOON))
-                .index();
-        for (String member : List.of("n1", "n2", "n3")) {
-            HashReport.Builder report =
-                    HashReport.newBuilder().setMember(member).setIndex(index).setHash(member.equals("n1") ? 1 : 2);
-            http.node
-                    .propose(Command.newBuilder().setHashReport(report).build())
-                    .block(HttpFixture.SOON);
-        }
     }
 
     @Test

@@ -1,15 +1,11 @@
 package io.reactorraft.server.http;
 
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.reactorraft.Member;
+import io.reactorraft.Alarm;
 import io.reactorraft.RaftStatus.CatchUp;
 import io.reactorraft.RaftVersion;
 import io.reactorraft.Role;
-import io.reactorraft.coordination.internal.store.Commands;
-import io.reactorraft.coordination.internal.store.proto.Command;
-import io.reactorraft.coordination.internal.store.proto.HashReport;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -65,36 +61,17 @@ class StatusRouteTest {
     }
 
     @Test
-    void aDivergentReplicaRaisesAnAlarmForAsLongAsItIsAMember() {
+    void aStateThatDiffersIsShownAsDivergenceWithItsIndex() {
         try (HttpFixture http = new HttpFixture().running()) {
-            http.node.membership.add(Member.voter("n2", "a:2")).block(HttpFixture.SOON);
-            http.node.membership.add(Member.voter("n3", "a:3")).block(HttpFixture.SOON);
-            long index = propose(http, Commands.requestHashes());
-            report(http, "n1", index, 1);
-            report(http, "n2", index, 2);
-            report(http, "n3", index, 1);
-            assertThat(http.get("/v1/status").json().at("/alarms/0/node").asString())
-                    .isEqualTo("n2");
+            http.node.alarms(new Alarm(Alarm.Kind.STATE_DIFFERS, "the hash of the state machine at index 17 is 1"));
+            assertThat(http.get("/v1/status").json().at("/alarms/1").toString())
+                    .contains("\"kind\":\"divergence\"", "\"node\":\"n1\"", "\"index\":17");
             assertThat(http.get("/metrics").body()).contains("raft_alarm{group=\"default\",kind=\"divergence\"} 1.0");
 
-            http.node.membership.remove("n2").block(HttpFixture.SOON);
+            http.node.alarms();
             assertThat(http.get("/v1/status").json().path("alarms")).isEmpty();
             assertThat(http.get("/metrics").body()).contains("raft_alarm{group=\"default\",kind=\"divergence\"} 0.0");
         }
-    }
-
-    private static void report(HttpFixture http, String member, long index, long hash) {
-        HashReport report = HashReport.newBuilder()
-                .setMember(member)
-                .setIndex(index)
-                .setHash(hash)
-                .build();
-        propose(http, Command.newBuilder().setHashReport(report).build());
-    }
-
-    private static long propose(HttpFixture http, Command command) {
-        return requireNonNull(http.node.propose(command).block(HttpFixture.SOON))
-                .index();
     }
 
     @Test

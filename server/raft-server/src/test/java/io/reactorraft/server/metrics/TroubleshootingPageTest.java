@@ -143,10 +143,10 @@ class TroubleshootingPageTest {
     }
 
     private static Stream<String> alarms() {
-        Stream<String> kinds = Stream.concat(
-                Stream.of(Alarm.Kind.values()).map(EnumNames::of),
-                Stream.of(ServerAlarm.values()).map(EnumNames::of));
-        return Stream.concat(kinds, Stream.of("divergence")).sorted();
+        return Stream.concat(
+                        Stream.of(Alarm.Kind.values()).map(EnumNames::of),
+                        Stream.of(ServerAlarm.values()).map(EnumNames::of))
+                .sorted();
     }
 
     private Entry entry(String name) {

@@ -116,7 +116,6 @@ final class LifetimeCluster {
     void restore(LifetimeProcess.Backup backup) {
         killAll();
         disks.clear();
-        ledger.forgetHashes();
         restored = backup;
         survivor = null;
     }
@@ -155,7 +154,6 @@ final class LifetimeCluster {
         log.open(Path.of("simulated", id), "simulated", id).block();
         forcedAfter = log.view("default").lastIndex();
         log.close().block();
-        ledger.forgetHashes();
         restored = null;
         survivor = id;
     }

@@ -1,6 +1,7 @@
 package io.reactorraft.server.store;
 
 import com.google.protobuf.ByteString;
+import io.reactorraft.Alarm;
 import io.reactorraft.coordination.internal.backend.MapStore;
 import io.reactorraft.coordination.internal.state.CoordinationState;
 import io.reactorraft.coordination.internal.state.OwnerSession;
@@ -8,7 +9,6 @@ import io.reactorraft.coordination.internal.store.Change;
 import io.reactorraft.coordination.internal.store.SortedTree;
 import io.reactorraft.coordination.internal.store.Versioned;
 import io.reactorraft.coordination.internal.store.proto.Cause;
-import io.reactorraft.coordination.internal.store.proto.HashReport;
 import io.reactorraft.testkit.internal.processes.SimulatedWorld;
 import java.time.Duration;
 import java.util.HashMap;
@@ -44,7 +44,6 @@ final class LifetimeLedger {
     private final Supplier<String> scene;
     private final Map<String, Write> writes = new HashMap<>();
     private final Map<String, Promise> promises = new HashMap<>();
-    private final Map<Long, Long> hashes = new HashMap<>();
     private final Set<String> reached = new TreeSet<>();
     private long worksSinceMillis = NEVER;
     private boolean isIdle;
@@ -130,11 +129,6 @@ final class LifetimeLedger {
         isIdle = on;
     }
 
-    /** The next group uses the same indexes for other entries. */
-    void forgetHashes() {
-        hashes.clear();
-    }
-
     /** The kinds of events that have happened, which shows that the checks had something to judge. */
     Set<String> reached() {
         return reached;
@@ -205,10 +199,12 @@ final class LifetimeLedger {
                 () -> "the idle " + table + " writes though no key is due, with " + scene.get());
     }
 
-    void judgeHash(HashReport report) {
-        reached.add("hash");
-        long first = hashes.computeIfAbsent(report.getIndex(), index -> report.getHash());
-        require(first == report.getHash(), () -> "the hashes differ at index " + report.getIndex());
+    /** All members run the same code, so none may find that its state differs from the leader's. */
+    void judgeComparisons(long comparedHashes, List<Alarm> differences) {
+        if (comparedHashes > 0) {
+            reached.add("hash");
+        }
+        require(differences.isEmpty(), () -> "a member raises " + differences);
     }
 
     private String describe(String table, ByteString key, String what, Promise promise) {

@@ -25,6 +25,9 @@ import io.reactorraft.coordination.internal.store.SortedTree;
 import io.reactorraft.coordination.internal.store.proto.Command;
 import io.reactorraft.coordination.internal.store.proto.Result;
 import io.reactorraft.coordination.internal.threads.Workers;
+import io.reactorraft.internal.apply.Applier;
+import io.reactorraft.internal.check.OutcomeChecks;
+import io.reactorraft.internal.node.LocalNode;
 import io.reactorraft.testkit.internal.processes.SimulatedProcess;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
@@ -51,7 +54,7 @@ final class LifetimeProcess implements StateListener {
     private final LifetimeLedger ledger;
     private final ServedState served = new ServedState();
     private final CoordinationState state = (CoordinationState) served.machine();
-    private final KeyValueStore store = new KeyValueStore(served::hash);
+    private final KeyValueStore store = new KeyValueStore();
     private final RaftNode<Command, Result> node;
     private final Workers workers;
     private final ReplicaBackend backend;
@@ -229,14 +232,13 @@ final class LifetimeProcess implements StateListener {
         if (!isReady) {
             return;
         }
+        Applier<?, ?> applier = ((LocalNode<?, ?>) node).applier();
+        OutcomeChecks checks = applier.application().checks();
+        ledger.judgeComparisons(checks.compared().hashes(), checks.alarms(applier.view()));
         send(node.read(Consistency.STALE, () -> {
             ledger.judgeKeys("store", storeTree(), state);
             ledger.judgeKeys("map", state.entries(), state);
             ledger.judgePair("store", valuesOf(storeTree(), ""));
-            Command report = store.hashReport(node.id());
-            if (report != null) {
-                ledger.judgeHash(report.getHashReport());
-            }
             if (++looksAtSameMap == 2) { // the events have had the time between two looks to arrive
                 Map<String, String> values = valuesOf(state.entries(), MAP_NAME + MapStore.SEPARATOR);
                 ledger.require(

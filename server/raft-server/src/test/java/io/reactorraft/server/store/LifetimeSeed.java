@@ -1,7 +1,6 @@
 package io.reactorraft.server.store;
 
 import io.reactorraft.Consistency;
-import io.reactorraft.coordination.internal.store.Commands;
 import io.reactorraft.testkit.internal.processes.SimulatedWorld;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -58,8 +57,8 @@ final class LifetimeSeed {
             startMissing();
             work(world.between(2, 8));
         }
-        answerOf("the replicas note their hashes", anyMember().node().propose(Commands.requestHashes()));
-        rest(6);
+        answerOf("a last command is applied", anyMember().node().propose(StoreFixture.hashRequest()));
+        rest(66); // the replicas compare their hashes within a minute
         await(
                 "the map lists the members that are registered",
                 () -> cluster.running().stream().allMatch(LifetimeProcess::isListedAsItWants));

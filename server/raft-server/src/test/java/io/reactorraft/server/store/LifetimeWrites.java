@@ -77,7 +77,7 @@ final class LifetimeWrites {
                         each -> both.addSteps(put(each, value).setTtlMillis(ttl.toMillis())));
                 yield via.proposeUnderFifthRules(Commands.transaction(both.build()));
             }
-            case 8 -> via.node().propose(Commands.requestHashes());
+            case 8 -> via.node().propose(StoreFixture.hashRequest());
             case 9 -> via.proposeUnderFifthRules(Commands.compact(Long.MAX_VALUE));
             default -> commit(via, put(key, ledger.expiringValue(ttl)).setTtlMillis(ttl.toMillis()));
         };

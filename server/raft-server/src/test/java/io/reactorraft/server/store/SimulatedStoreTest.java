@@ -26,8 +26,8 @@ class SimulatedStoreTest {
     private static Command command(RandomGenerator random) {
         Command change = change(random);
         return switch (random.nextInt(12)) {
-            case 0 -> Commands.requestHashes();
-            case 1 -> Commands.hashReport("n" + random.nextInt(3), random.nextInt(200), random.nextInt(2));
+            case 0 -> StoreFixture.hashRequest();
+            case 1 -> StoreFixture.hashReport("n" + random.nextInt(3), random.nextInt(200), random.nextInt(2));
             case 2 ->
                 Commands.set(SettingsChange.newBuilder()
                         .setHistory(1_000 + random.nextInt(100))

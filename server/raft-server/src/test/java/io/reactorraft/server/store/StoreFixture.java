@@ -8,6 +8,8 @@ import io.reactorraft.coordination.internal.store.Owners;
 import io.reactorraft.coordination.internal.store.Transactions;
 import io.reactorraft.coordination.internal.store.proto.Check;
 import io.reactorraft.coordination.internal.store.proto.Command;
+import io.reactorraft.coordination.internal.store.proto.HashReport;
+import io.reactorraft.coordination.internal.store.proto.HashRequest;
 import io.reactorraft.coordination.internal.store.proto.KeyTransaction;
 import io.reactorraft.coordination.internal.store.proto.Result;
 import io.reactorraft.coordination.internal.store.proto.Step;
@@ -46,6 +48,23 @@ final class StoreFixture {
         copy.index = index;
         copy.now = now;
         return copy;
+    }
+
+    /** A command of servers up to release 0.8. */
+    static Command hashRequest() {
+        return Command.newBuilder()
+                .setHashRequest(HashRequest.getDefaultInstance())
+                .build();
+    }
+
+    /** As well. */
+    static Command hashReport(String member, long index, long hash) {
+        return Command.newBuilder()
+                .setHashReport(HashReport.newBuilder()
+                        .setMember(member)
+                        .setIndex(index)
+                        .setHash(hash))
+                .build();
     }
 
     static ByteString bytes(String text) {

@@ -3,6 +3,7 @@ package io.reactorraft.internal.check;
 import static io.reactorraft.Alarm.Kind.STATE_DIFFERS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class StateHashesTest {
@@ -87,6 +88,13 @@ class StateHashesTest {
         }
 
         assertThat(group.ids).allSatisfy(id -> assertThat(group.alarms(id)).isEmpty());
+    }
+
+    @Test
+    void theIntervalGrowsWithTheTimeOfAHashUpToAnHour() {
+        assertThat(StateHashes.intervalAfter(Duration.ofMillis(100))).isEqualTo(Duration.ofMinutes(1));
+        assertThat(StateHashes.intervalAfter(Duration.ofSeconds(3))).isEqualTo(Duration.ofMinutes(5));
+        assertThat(StateHashes.intervalAfter(Duration.ofDays(1))).isEqualTo(Duration.ofHours(1));
     }
 
     private int hashes(String id) {

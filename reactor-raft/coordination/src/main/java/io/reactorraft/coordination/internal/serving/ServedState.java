@@ -44,12 +44,4 @@ public final class ServedState {
     public ClientSessions clientSessions(RaftNode<?, ?> node) {
         return new GroupSessions(new PartGroup(node), Workers.start(node.id())).start();
     }
-
-    /**
-     * The hash of the whole state; equal on replicas that applied the same entries. It is 0 until the coordination is first used, so a
-     * replica agrees with those of a release that has none. Reads all of the state, on the apply thread.
-     */
-    public long hash() {
-        return state.hash();
-    }
 }

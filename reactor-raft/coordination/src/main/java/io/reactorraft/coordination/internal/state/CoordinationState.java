@@ -25,6 +25,7 @@ import io.reactorraft.coordination.proto.Result.Outcome;
 import io.reactorraft.coordination.proto.Result.Reason;
 import io.reactorraft.coordination.proto.TableCommand;
 import io.reactorraft.evolution.VersionedCommands;
+import io.reactorraft.spi.internal.BackgroundHash;
 import io.reactorraft.spi.internal.BuiltInMachine;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -34,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.LongSupplier;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -49,7 +51,7 @@ import reactor.core.publisher.Mono;
  * <p>Whoever changes what a command does adds a version to {@link Rules}.
  */
 public final class CoordinationState
-        implements StateMachine<Command, Result>, VersionedCommands<Command>, Claimant, BuiltInMachine {
+        implements StateMachine<Command, Result>, VersionedCommands<Command>, Claimant, BuiltInMachine, BackgroundHash {
     private static final Codec<Command> COMMANDS = MessageCodecs.of(Command.parser());
     private static final Codec<Result> RESULTS = MessageCodecs.of(Result.parser());
 
@@ -192,8 +194,25 @@ public final class CoordinationState
         return owners;
     }
 
+    /** Reads all of the state, on the calling thread. */
     public long hash() {
-        return StateHash.of(this);
+        return captureHash().getAsLong();
+    }
+
+    @Override
+    public LongSupplier captureHash() {
+        return StateHash.capture(this);
+    }
+
+    @Override
+    public long hashShape() {
+        return StateHash.SHAPE;
+    }
+
+    /** A session sends heartbeats, or else a command ends it. */
+    @Override
+    public boolean expectsCommands() {
+        return !sessions.isEmpty();
     }
 
     @Override

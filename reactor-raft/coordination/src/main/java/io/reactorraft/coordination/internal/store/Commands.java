@@ -6,8 +6,6 @@ import io.reactorraft.coordination.internal.store.proto.Compact;
 import io.reactorraft.coordination.internal.store.proto.Condition;
 import io.reactorraft.coordination.internal.store.proto.Delete;
 import io.reactorraft.coordination.internal.store.proto.Expire;
-import io.reactorraft.coordination.internal.store.proto.HashReport;
-import io.reactorraft.coordination.internal.store.proto.HashRequest;
 import io.reactorraft.coordination.internal.store.proto.KeyTransaction;
 import io.reactorraft.coordination.internal.store.proto.Numbered;
 import io.reactorraft.coordination.internal.store.proto.Put;
@@ -100,22 +98,6 @@ public final class Commands {
     /** Changes the store's settings. */
     public static Command set(SettingsChange change) {
         return Command.newBuilder().setSettings(change).build();
-    }
-
-    /** Makes every replica record its hash. */
-    public static Command requestHashes() {
-        return Command.newBuilder()
-                .setHashRequest(HashRequest.getDefaultInstance())
-                .build();
-    }
-
-    public static Command hashReport(String member, long index, long hash) {
-        return Command.newBuilder()
-                .setHashReport(HashReport.newBuilder()
-                        .setMember(member)
-                        .setIndex(index)
-                        .setHash(hash))
-                .build();
     }
 
     public static Condition always() {

@@ -38,6 +38,9 @@ public final class SortedTree {
 
     private final long bytes;
 
+    /** 0: not computed yet. Heartbeats keep the comparisons of an idle group going, and its rows need not be read again. */
+    private volatile long hash;
+
     private SortedTree(@Nullable Node root, long bytes) {
         this.root = root;
         this.bytes = bytes;
@@ -61,9 +64,16 @@ public final class SortedTree {
         return new Versioned(value, 0).weight(key.length) - bytesOf(find(key, key.length));
     }
 
-    /** The hash of all keys, values and revisions; 0 if there are none. Reads all of them. */
+    /** The hash of all keys, values and revisions; 0 if there are none. The first call reads all of them. */
     public long hash() {
-        return nodesFrom(new byte[0]).mapToLong(Node::hash).sum();
+        if (hash == 0) {
+            hash = hash(root);
+        }
+        return hash;
+    }
+
+    private static long hash(@Nullable Node node) {
+        return node == null ? 0 : hash(node.left) + node.hash() + hash(node.right);
     }
 
     public @Nullable Versioned get(byte[] key) {

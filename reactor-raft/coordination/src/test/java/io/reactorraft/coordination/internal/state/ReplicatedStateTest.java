@@ -10,16 +10,18 @@ import io.reactorraft.coordination.proto.Kind;
 import io.reactorraft.coordination.proto.Put;
 import io.reactorraft.coordination.proto.Result;
 import io.reactorraft.harness.Campaigns;
+import io.reactorraft.spi.internal.BackgroundHash;
 import io.reactorraft.testkit.SimulatedCluster;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** Replicas agree whatever fails, and a snapshot holds the whole state. */
+/** Replicas agree whatever fails, none raises an alarm about its hash, and a snapshot holds the whole state. */
 class ReplicatedStateTest {
 
     @Test
@@ -70,7 +72,7 @@ class ReplicatedStateTest {
     }
 
     /** Takes the number of a session for its place among those that live, which is all that a random command can hit. */
-    private static final class FewSessions implements StateMachine<Command, Result> {
+    private static final class FewSessions implements StateMachine<Command, Result>, BackgroundHash {
         private final CoordinationState state = new CoordinationState();
 
         @Override
@@ -116,6 +118,16 @@ class ReplicatedStateTest {
         @Override
         public Mono<Void> restore(Flux<ByteBuffer> snapshot) {
             return state.restore(snapshot);
+        }
+
+        @Override
+        public LongSupplier captureHash() {
+            return state.captureHash();
+        }
+
+        @Override
+        public long hashShape() {
+            return state.hashShape();
         }
 
         @Override

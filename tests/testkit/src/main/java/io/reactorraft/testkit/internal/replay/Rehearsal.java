@@ -142,7 +142,7 @@ public final class Rehearsal<C, R> {
     /** Captures the state for its {@link DefaultHash}, which sees values that have only changed places. Without such a hash, it is 0. */
     public static LongSupplier defaultHash(StateMachine<?, ?> machine) {
         DefaultHash<?> hash = DefaultHash.of(machine);
-        return hash == null ? () -> 0 : hash.capture();
+        return hash == null ? () -> 0 : hash.captureHash();
     }
 
     /** Looks after each command, since a later one may no longer touch the state that was captured. */

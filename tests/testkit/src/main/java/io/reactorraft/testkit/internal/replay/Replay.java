@@ -109,7 +109,8 @@ final class Replay<C, R> implements AutoCloseable {
                 .blockLast(PATIENCE);
         DefaultHash<?> byDefault = DefaultHash.of(machine);
         if (byDefault != null) {
-            return new State(snapshot, counts.fingerprint(), byDefault.capture().getAsLong(), byDefault.shape());
+            return new State(
+                    snapshot, counts.fingerprint(), byDefault.captureHash().getAsLong(), byDefault.hashShape());
         }
         HashedState hashed = Wrapper.find(machine, HashedState.class);
         return new State(snapshot, counts.fingerprint(), hashed == null ? null : hashed.stateHash(version), null);
