@@ -41,6 +41,7 @@ public final class TablesCommand implements Callable<Integer> {
     private static final int ROWS = 100_000;
     private static final int MILLION = 1_000_000;
     private static final int WATCHERS = 10_000;
+    private static final int HASHES = 8;
 
     /** In the order in which the table grows. */
     enum Measurement {
@@ -49,6 +50,7 @@ public final class TablesCommand implements Callable<Integer> {
         READS,
         WATCHERS,
         TIMERS,
+        HASHES,
         MILLION
     }
 
@@ -71,6 +73,7 @@ public final class TablesCommand implements Callable<Integer> {
     private Path folder = Path.of("");
     private long acknowledged;
     private double rateWithFewRows;
+    private boolean hasAMillion;
 
     public TablesCommand(PrintStream out) {
         this.out = out;
@@ -149,6 +152,7 @@ public final class TablesCommand implements Callable<Integer> {
                 case READS -> compare("read", MANY, ROWS);
                 case WATCHERS -> watchers();
                 case TIMERS -> timers();
+                case HASHES -> hashes();
                 case MILLION -> million();
             }
         }
@@ -248,10 +252,40 @@ public final class TablesCommand implements Callable<Integer> {
                 took, writes / took);
     }
 
+    /** Only once, because filling resets the balances. */
+    private void growToAMillion() throws InterruptedException {
+        if (!hasAMillion) {
+            hasAMillion = true;
+            rateWithFewRows = Math.max(rateWithFewRows, writeRate(FEW_ROWS));
+            ask(members.getFirst(), "fill " + ROWS + " " + MILLION);
+            load("write", MANY, 2 * seconds, MILLION); // the snapshot of the new rows is written meanwhile
+        }
+    }
+
+    /**
+     * One comparison a minute would be lost in the noise. So all members hash their state in every other window, in the order with,
+     * without, without, with, which cancels a drift. The loss is then scaled to a minute.
+     */
+    private void hashes() throws InterruptedException {
+        growToAMillion();
+        double with = 0;
+        double without = 0;
+        for (int window = 0; window < 2 * HASHES; window++) {
+            if (window % 4 == 0 || window % 4 == 3) {
+                askAll(_ -> "hash");
+                with += writeRate(MILLION);
+            } else {
+                without += writeRate(MILLION);
+            }
+        }
+        long millis = LongStream.of(askAll(_ -> "hash-time")).sum() / members.size() / HASHES;
+        out.printf(
+                "a hash of a million rows takes %d ms of CPU time; one in %d s leaves %.3f of the write rate, so one a minute costs %.1f %%%n",
+                millis, seconds, with / without, (1 - with / without) * 100 * seconds / 60);
+    }
+
     private void million() throws InterruptedException {
-        rateWithFewRows = Math.max(rateWithFewRows, writeRate(FEW_ROWS));
-        ask(members.getFirst(), "fill " + ROWS + " " + MILLION);
-        load("write", MANY, 2 * seconds, MILLION); // the snapshot of the new rows is written meanwhile
+        growToAMillion();
         double rate = (writeRate(MILLION) + writeRate(MILLION)) / 2;
         out.printf(
                 "a million rows: %.0f writes a second, %.2f of the rate with 1,000; %d MiB of heap are live%n",

@@ -1,16 +1,21 @@
 package io.reactorraft.benchmarks.database;
 
+import io.reactorraft.Consistency;
 import io.reactorraft.RaftException;
 import io.reactorraft.RaftNode;
+import io.reactorraft.StateMachine;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.coordination.table.Table;
 import io.reactorraft.coordination.table.TableSettings;
 import io.reactorraft.coordination.table.Tables;
 import io.reactorraft.coordination.table.Tx;
+import io.reactorraft.spi.internal.BackgroundHash;
 import io.reactorraft.spring.JsonRows;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,7 +23,9 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.ObjIntConsumer;
 import java.util.stream.IntStream;
@@ -27,6 +34,7 @@ import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 import reactor.util.retry.Retry;
 
 /** One of the three processes of {@link TablesCommand}, with the default settings and the starter's JSON. It answers each line of its input. */
@@ -38,12 +46,17 @@ public final class TablesMember {
 
     record Interest(int account) {}
 
+    private final RaftNode<?, ?> node;
+    private final BackgroundHash state;
+    private final AtomicLong hashNanos = new AtomicLong();
     private final Tables tables;
     private final Table<Integer, Account> accounts;
     private final LongAdder heard = new LongAdder();
     private Disposable watchers = Disposables.disposed();
 
-    private TablesMember(RaftNode<?, ?> node) {
+    private TablesMember(RaftNode<?, ?> node, BackgroundHash state) {
+        this.node = node;
+        this.state = state;
         tables = Coordination.of(node)
                 .tables(TableSettings.DEFAULTS.withCodecs(JsonRows.codecs()).withQuotaBytes(256L << 20));
         accounts = tables.table("accounts", Integer.class, Account.class);
@@ -52,12 +65,13 @@ public final class TablesMember {
 
     /** The arguments are the id, the data directory, and the members. */
     public static void main(String[] args) throws IOException {
+        StateMachine<?, ?> state = Coordination.state();
         RaftNode<Void, Void> node = RaftNode.builder(args[0])
                 .dataDir(Path.of(args[1]))
                 .members(Arrays.copyOfRange(args, 2, args.length))
-                .part("coordination", Coordination.state())
+                .part("coordination", state)
                 .build();
-        TablesMember member = new TablesMember(node);
+        TablesMember member = new TablesMember(node, (BackgroundHash) state);
         node.start()
                 .then(node.ready())
                 .then(member.tables.verify().retryWhen(Retry.max(10).filter(RaftException::retryable)))
@@ -105,12 +119,30 @@ public final class TablesMember {
                         .reduce(0L, (sum, row) -> sum + row.value().balance)
                         .blockOptional()
                         .orElseThrow();
+            case "hash" -> hashSoon();
+            case "hash-time" -> TimeUnit.NANOSECONDS.toMillis(hashNanos.getAndSet(0));
             case "heap" -> {
                 System.gc();
                 yield Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
             }
             default -> throw new IllegalArgumentException("unknown command: " + command);
         };
+    }
+
+    /** Does the work of one comparison of replicas, once the next load has begun. */
+    private int hashSoon() {
+        ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+        Mono.delay(Duration.ofSeconds(1))
+                .then(node.read(Consistency.STALE, state::captureHash))
+                .publishOn(Schedulers.boundedElastic())
+                .subscribe(
+                        captured -> {
+                            long began = threads.getCurrentThreadCpuTime();
+                            long _ = captured.getAsLong();
+                            hashNanos.addAndGet(threads.getCurrentThreadCpuTime() - began);
+                        },
+                        failed -> System.out.println("@error " + failed));
+        return 0;
     }
 
     static String ownerOf(int key) {
