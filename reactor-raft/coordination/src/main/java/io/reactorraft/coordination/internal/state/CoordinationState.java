@@ -225,7 +225,7 @@ public final class CoordinationState
         return Rules.FIFTH_VERSION;
     }
 
-    /** {@code RulesGate} holds back the commands of earlier versions, because a leader of release 0.7 would not raise the version. */
+    /** {@code RulesGate} holds back the commands of earlier versions. */
     @Override
     public int versionOf(Command command) {
         return command.hasTables() ? Rules.SIXTH_VERSION : 1;
@@ -375,12 +375,7 @@ public final class CoordinationState
         int longest =
                 sessions.values().stream().mapToInt(OwnerSession::millis).max().orElse(0);
         boolean isHeld = locks.requests() + leaderships.requests() > 0;
-        return new Claims(
-                jobClaims.byId(),
-                fences.latest(),
-                Duration.ofMillis(longest),
-                isHeld,
-                map.changes() + rows.snapshot().revision());
+        return new Claims(jobClaims.byId(), fences.latest(), Duration.ofMillis(longest), isHeld, 0);
     }
 
     @Override

@@ -27,7 +27,6 @@ final class MapTable implements KeyTable.Journal {
     private final Owners owners;
     private final List<StateListener> listeners;
     private final List<Change> untold = new ArrayList<>();
-    private long changes;
 
     MapTable(FenceCounter numbers, LongSupplier nextNumber, Owners owners, List<StateListener> listeners) {
         this.numbers = numbers;
@@ -38,11 +37,6 @@ final class MapTable implements KeyTable.Journal {
 
     KeyTable keys() {
         return keys;
-    }
-
-    /** How many changes this process has applied. No part of the state. */
-    long changes() {
-        return changes;
     }
 
     /** Takes one number, unless the put is refused. */
@@ -106,7 +100,6 @@ final class MapTable implements KeyTable.Journal {
 
     @Override
     public void add(Change change, SortedTree after) {
-        changes++;
         untold.add(change);
         if (change.endsTransaction()) {
             List<Change> together = List.copyOf(untold);
