@@ -1,6 +1,7 @@
 package io.reactorraft.rsocket;
 
 import io.reactorraft.spi.StartRefusedException;
+import io.reactorraft.testkit.TransportNode;
 import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -26,6 +27,18 @@ class ProbeTest {
                             && refused.kind() == StartRefusedException.Kind.ADDRESS
                             && ("cannot listen on " + address + ": address already in use").equals(error.getMessage()))
                     .verify(SOON);
+        }
+    }
+
+    @Test
+    void aStartOnATakenPortGivesTheSameReason() throws IOException {
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            String address = "127.0.0.1:" + taken.getLocalPort();
+            StepVerifier.create(transport.start(TransportNode.identity("a", address), address))
+                    .expectErrorMessage("cannot listen on " + address + ": address already in use")
+                    .verify(SOON);
+        } finally {
+            transport.close().block(SOON);
         }
     }
 

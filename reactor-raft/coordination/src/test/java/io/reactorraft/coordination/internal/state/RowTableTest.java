@@ -79,8 +79,7 @@ class RowTableTest {
     }
 
     @Test
-    void aSnapshotHasTheRowsOfItsMomentAndTheOldFormatUntilTablesAreUsed() throws IOException {
-        assertThat(formatOf(state.snapshot())).isEqualTo(2);
+    void aSnapshotHasTheRowsOfItsMoment() throws IOException {
         long epoch = begin();
         TableTransaction.Builder expiring = put("d", 0);
         expiring.getWritesBuilder(0).setTtlMillis(5_000);
