@@ -106,10 +106,12 @@ public class RaftJobsAutoConfiguration {
         /** Lazy, because only an application with {@code @EnableScheduling} and such a method needs it. */
         @Bean(LeaderOnlyProcessor.MEMORY)
         @Lazy
-        RememberedJobs raftRememberedJobs(LeaderOnlyProcessor leaderOnly, ListableBeanFactory beans) {
+        RememberedJobs raftRememberedJobs(
+                Instance instance, LeaderOnlyProcessor leaderOnly, ListableBeanFactory beans) {
             return new RememberedJobs(
                     beans.getBean(RunningJobs.class),
                     leaderOnly.guards(),
+                    instance.form() == Form.FIXED,
                     Interruptions.of(
                             beans.getBeanProvider(TaskScheduler.class).stream(),
                             beans.getBean(Shutdown.class)::hasBegun,

@@ -12,11 +12,13 @@ import io.reactorraft.coordination.FencedLock;
 import io.reactorraft.coordination.Firing;
 import io.reactorraft.coordination.JobStatus;
 import io.reactorraft.spring.LeaderOnly;
+import io.reactorraft.spring.RaftLeadership;
 import io.reactorraft.spring.boot.internal.leader.LeaderOnlyProcessor;
 import io.reactorraft.testkit.TestRaft;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -283,6 +285,28 @@ class RememberedJobsTest {
         void everywhere() {
             seen.add(new Seen("everywhere", CurrentFiring.get()));
         }
+    }
+
+    /** The leader stands for an instance whose memory is still off: it may have run each firing, and has claimed none. */
+    @Test
+    void withFixedMembersNoFiringFromBeforeTheFirstOwnerIsMadeUp() {
+        JobApplication.withMemory()
+                .withBean("late", Late.class, Late::new, bean -> bean.setLazyInit(true))
+                .run(context -> {
+                    context.getBean(TestRaft.class).moveLeadershipTo("n2");
+                    Awaitility.await()
+                            .atMost(Soon.LIMIT)
+                            .until(() -> !context.getBean(RaftLeadership.class).isLeader());
+                    context.getBean("late");
+                    nextOf("everywhere");
+                    nextOf("everywhere");
+                    assertThat(jobs(context)).isEmpty();
+
+                    Instant handover = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+                    context.getBean(TestRaft.class).gainLeadership();
+                    assertThat(nextOf("late").firing.orElseThrow().scheduledTime())
+                            .isAfter(handover);
+                });
     }
 
     @Test

@@ -10,7 +10,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * conditions are evaluated before this bean exists.
  *
  * <p>An instance with {@code memory=false} runs firings without claiming them. If a job moves from there to an instance
- * that records runs, the group may consider those firings missed, and run the last of them again.
+ * that records runs, the group may consider those firings missed, and run the last of them again. Fixed members
+ * avoid that in a rollout: their group starts to record a job only when an instance that records runs first owns it.
  *
  * @param memory Whether the group records the runs of scheduled @LeaderOnly methods, so that each firing runs once.
  *     False has the effect of remember = false on all of them.

@@ -38,6 +38,7 @@ public final class RememberedJobs {
 
     private final RunningJobs jobs;
     private final LeaderGuards guards;
+    private final boolean registersAsOwner;
     private final Interruptions interruptions;
 
     /** The schedulers, by the attribute {@code scheduler} of {@code @Scheduled}. */
@@ -58,10 +59,16 @@ public final class RememberedJobs {
         }
     }
 
-    /** Starts no job yet. */
-    public RememberedJobs(RunningJobs jobs, LeaderGuards guards, Interruptions interruptions) {
+    /**
+     * Starts no job yet.
+     *
+     * @param registersAsOwner whether this instance registers a job only once it has owned the job
+     */
+    public RememberedJobs(
+            RunningJobs jobs, LeaderGuards guards, boolean registersAsOwner, Interruptions interruptions) {
         this.jobs = jobs;
         this.guards = guards;
+        this.registersAsOwner = registersAsOwner;
         this.interruptions = interruptions;
     }
 
@@ -84,6 +91,7 @@ public final class RememberedJobs {
         Mono<Void> canRun = guards.ready().then(pool.works);
         Mono<Void> end =
                 Mono.firstWithSignal(leadership.closing(), method.handle().cancelled());
+        Mono<Void> mayRegister = mayRegister(campaign).takeUntilOther(end).cache();
 
         // A job without a name follows the group's leader. Any other job follows its named leadership.
         Job owned = campaign == null
@@ -93,11 +101,15 @@ public final class RememberedJobs {
         ThreadTurn.Place place =
                 new ThreadTurn.Place(pool.threads, leadership, interruptions, method.method(), () -> true);
         JobWork work = work(job.id(), method, campaign, spring.getObservationRegistry());
-        guards.awaitAtShutdown(jobs.run(owned, place, () -> work, end));
+        guards.awaitAtShutdown(jobs.run(owned, place, () -> work, mayRegister, end));
         canRun.then(guards.placement().offering(name, job.id())).or(end).subscribe();
         if (campaign != null) {
             // Leave the campaign to the job, since the guard's own campaign would keep the leadership from moving.
-            canRun.then(Mono.delay(OVERLAP)).then(campaign.leaveToJob()).or(end).subscribe();
+            Mono.when(mayRegister, canRun)
+                    .then(Mono.delay(OVERLAP))
+                    .then(campaign.leaveToJob())
+                    .or(end)
+                    .subscribe();
         }
     }
 
@@ -116,6 +128,25 @@ public final class RememberedJobs {
         }
         Flux<?> call = JobWork.logged(id, reactive.call());
         return new JobWork.Reactive(campaign == null ? JobWork.within(guards.terms()::guardRun, call) : call);
+    }
+
+    /**
+     * Completes when this instance may register the job in the group's memory. During a rollout that begins to record
+     * the job, an old owner runs firings without claiming them. If the group knew the job meanwhile, the next owner
+     * would run those firings again.
+     */
+    private Mono<Void> mayRegister(@Nullable Campaign campaign) {
+        if (!registersAsOwner) {
+            return Mono.empty();
+        }
+        return campaign == null
+                ? guards.terms()
+                        .changes()
+                        .filter(Leadership::leading)
+                        .next()
+                        .switchIfEmpty(Mono.never())
+                        .then()
+                : campaign.hasLed();
     }
 
     /**

@@ -52,12 +52,13 @@ public final class RunningJobs {
     }
 
     /**
-     * Runs the job until the completion of {@code end}.
+     * Runs the job from the completion of {@code begin} until the completion of {@code end}.
      *
      * @return completes once the outcome of the last run is recorded, and never fails
      * @throws IllegalArgumentException if another job has this id and is not ending
      */
-    synchronized Mono<Void> run(Job job, ThreadTurn.Place place, Supplier<JobWork> work, Mono<Void> end) {
+    synchronized Mono<Void> run(
+            Job job, ThreadTurn.Place place, Supplier<JobWork> work, Mono<Void> begin, Mono<Void> end) {
         Coordination group = coordination();
         Running before = latest.get(job.id());
         if (before != null && !before.isEnding.get()) {
@@ -70,7 +71,7 @@ public final class RunningJobs {
         end.doOnSuccess(now -> running.isEnding.set(true)).subscribe();
         Job complete = job.inTurns(() -> new ThreadTurn(place)).until(end);
         (before == null ? Mono.empty() : before.ended.asMono().publishOn(Schedulers.parallel()))
-                .thenReturn(true)
+                .then(begin.thenReturn(true).takeUntilOther(end))
                 .filter(yes -> !running.isEnding.get())
                 .flatMapMany(yes -> group.schedule(complete, firing -> ThreadTurn.run(firing, work.get())))
                 .doOnNext(event -> listeners.forEach(listener -> listener.happened(event)))

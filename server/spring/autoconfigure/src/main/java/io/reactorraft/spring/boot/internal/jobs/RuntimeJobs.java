@@ -143,6 +143,7 @@ public final class RuntimeJobs implements RaftJobs, SmartLifecycle, DisposableBe
                 job.readyWhile(ready),
                 place,
                 () -> Objects.requireNonNull(latest.get()),
+                Mono.empty(),
                 end.asMono().or(place.calls().closing()));
         byId.put(job.id(), new Registration(job, latest, end, ended));
         if (guards != null) {
