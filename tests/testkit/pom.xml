@@ -14,9 +14,6 @@
   <properties>
     <maven.deploy.skip>false</maven.deploy.skip>
     <module.name>io.reactorraft.testkit</module.name>
-    <!-- Users get these two with the kit, so they are those of the oldest Spring Boot. -->
-    <junit.version>5.12.2</junit.version>
-    <assertj.version>3.27.4</assertj.version>
     <!-- Its tests compute, each on one thread: two classes run at once, each in a JVM of its own. -->
     <forkCount>2</forkCount>
   </properties>

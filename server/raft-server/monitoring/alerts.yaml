@@ -204,6 +204,13 @@ groups:
           summary: "The replicas of {{ $labels.job }} differ"
           action: "In your own application, do not replace the member, and do not stop or roll back a canary that has been the leader, because callers have received the leader's outcomes. Run the member with the release that the leader ran. With discovery, restart it only if another member has the state. In a raft-server cluster where one member has the alarm, save a copy of its data directory for a bug report, and replace the member. If several members have the alarm, replace none yet, because their state may be the right one."
           runbook_url: "{{ $externalLabels.raft_repository_url }}server/docs/operating/troubleshooting.md#divergence-outcome-differs-raftreplicasdiffer"
+      # A server also raises the alarm "divergence".
+      - alert: RaftStateDiffers
+        expr: raft_alarm{kind="state-differs"} == 1 unless ignoring (kind) raft_alarm{kind="divergence"} == 1
+        labels:
+          severity: page
+        annotations:
+          summary: "The state of {{ $labels.instance }} differs from the leader's"
       - alert: RaftTwoGroups
         expr: raft_alarm{kind="two-groups"} == 1
         labels:

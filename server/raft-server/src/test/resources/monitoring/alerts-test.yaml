@@ -47,6 +47,8 @@ tests:
         values: 0x90
       - series: 'raft_alarm{job="raft",instance="a",group="default",kind="divergence"}'
         values: 1x90
+      - series: 'raft_alarm{job="raft",instance="b",group="default",kind="state-differs"}'
+        values: 1x90
       - series: 'raft_alarm{job="raft",instance="a",group="default",kind="two-groups"}'
         values: 1x90
       - series: 'raft_alarm{job="raft",instance="a",group="default",kind="two-histories"}'
@@ -107,6 +109,7 @@ tests:
           - {labels: '{alertname="RaftClocksDiffer"}', value: 1}
           - {labels: '{alertname="RaftMemberIsDown"}', value: 1}
           - {labels: '{alertname="RaftReplicasDiffer"}', value: 1}
+          - {labels: '{alertname="RaftStateDiffers"}', value: 1}
           - {labels: '{alertname="RaftTwoGroups"}', value: 1}
           - {labels: '{alertname="RaftTwoHistories"}', value: 1}
           - {labels: '{alertname="RaftNotFounded"}', value: 1}

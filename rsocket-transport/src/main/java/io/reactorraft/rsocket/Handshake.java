@@ -373,7 +373,7 @@ final class Handshake {
 
     /**
      * Releases 0.7 and 0.8 differ only in the status of their groups. A node registers with the transport only once it can tell that
-     * status, so no group's traffic passes unchecked.
+     * status, so only the search for a group passes unchecked, and the join that follows is refused.
      */
     private static boolean isTooOld(Hello other) {
         return !other.getKnowsRejoin()

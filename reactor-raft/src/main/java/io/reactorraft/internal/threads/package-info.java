@@ -33,8 +33,7 @@
  * {@code raft-work} have the group's id in their names, since they serve all memberships.
  *
  * <p><b>When a crew is used.</b> {@code raft-work} replaces the apply and signal threads if the state machine needs no
- * fixed thread, and Reactor has {@code registerNonBlockingThreadPredicate}. A node has two such threads, and a third
- * starts while two are busy.
+ * fixed thread. A node has two such threads, and a third starts while two are busy.
  *
  * <p><b>Blocking.</b> A subscriber that blocks delays the other signals of its node, and delays the state machine by at
  * most 20 ms. It never delays the run loop or the log. If a state machine blocks in the middle of a round, the

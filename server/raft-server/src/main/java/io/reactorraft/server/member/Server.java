@@ -60,7 +60,7 @@ public final class Server {
     private final ServedState locks = new ServedState();
     private final KeyValueStore store = new KeyValueStore();
 
-    /** One thread: it tells watchers, and compares replicas. */
+    /** One thread, which tells watchers. */
     private final Scheduler background = Schedulers.newSingle("raft-watch", true);
 
     private final Disposable.Composite checks = Disposables.composite();

@@ -39,7 +39,7 @@ final class JobPast {
     /** The id that this instance had when it last saw the job. The id changes with each membership. */
     private String earlierMembership = "";
 
-    /** Whether the group could not remember jobs yet, so that plain timers may have run firings without a claim. */
+    /** Whether the group could not remember jobs yet, so that the timers of members of 0.8 may have run firings without a claim. */
     private boolean sawNoMemory;
 
     /** Whether no firings from this instance's wait for the group remain to be added to the job. */
@@ -56,7 +56,7 @@ final class JobPast {
 
     void sawNoMemory() {
         sawNoMemory = true;
-        isWaitCovered = true; // timers have run the firings
+        isWaitCovered = true; // a missed firing is better than a repeated one
     }
 
     void saw(StoredJob job) {

@@ -47,7 +47,7 @@ public final class RowTable implements KeyTable.Journal {
         return new RowSnapshot(keys.tree(), epoch, revision);
     }
 
-    /** Whether a command of the tables was ever applied. Until then, snapshots and the hash are those of version 5. */
+    /** Whether a command of the tables was ever applied. Until then, the hash is that of version 5. */
     boolean isUsed() {
         return epoch != 0 || revision != 0;
     }
