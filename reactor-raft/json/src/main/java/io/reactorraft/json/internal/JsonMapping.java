@@ -27,12 +27,13 @@ final class JsonMapping {
         copy.annotationIntrospector(new StoredAnnotations(copy.annotationIntrospector(), dialect))
                 .addModule(new StoredModule(dialect, types(), trees));
         if (dialect.isExact()) {
-            ConstructorDetector constructors = mapper.deserializationConfig().getConstructorDetector();
             copy.enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
                     .disable(DateTimeFeature.WRITE_DATES_WITH_CONTEXT_TIME_ZONE)
-                    .disable(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
-                    // The rest is as in Jackson 2, so that an entry that Jackson 2 wrote keeps its meaning.
-                    .constructorDetector(constructors.withAllowImplicitWithDefaultConstructor(false))
+                    .disable(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE);
+        }
+        if (dialect.createsAsJackson2()) {
+            ConstructorDetector constructors = mapper.deserializationConfig().getConstructorDetector();
+            copy.constructorDetector(constructors.withAllowImplicitWithDefaultConstructor(false))
                     .changeDefaultVisibility(visible -> visible.withCreatorVisibility(JsonAutoDetect.Visibility.ANY));
         }
         return new JsonMapping(copy.build());

@@ -14,6 +14,7 @@ import io.reactorraft.json.internal.JsonTypes.Reading;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.lang.reflect.TypeVariable;
@@ -66,9 +67,7 @@ record JsonShape(List<Map<String, Object>> nodes, List<Class<?>> classes) {
 
     /** Hashes what {@link ValueHash} depends on: the names and types of the classes, their fields and their constants. */
     long ofValues() {
-        Set<Class<?>> all = new LinkedHashSet<>();
-        classes.forEach(type -> addWithFields(type, all));
-        String fields = all.stream()
+        String fields = classesWithFields().stream()
                 .map(type -> type.getName()
                         + (type.isEnum()
                                         ? Stream.of(type.getEnumConstants()).map(each -> ((Enum<?>) each).name())
@@ -84,6 +83,23 @@ record JsonShape(List<Map<String, Object>> nodes, List<Class<?>> classes) {
         } catch (NoSuchAlgorithmException missing) {
             throw new IllegalStateException("this Java has no MD5", missing);
         }
+    }
+
+    /** Whether Jackson 2 and 3 might create a part of a value in different ways. An open type may have any subclass. */
+    boolean hasChoiceOfConstructors() {
+        return classes.contains(Object.class)
+                || classesWithFields().stream()
+                        .filter(type -> !JsonTypes.isOfPlatform(type) && !type.isRecord() && !type.isEnum())
+                        .filter(type -> !Collection.class.isAssignableFrom(type) && !Map.class.isAssignableFrom(type))
+                        .anyMatch(type -> Modifier.isAbstract(type.getModifiers())
+                                ? !type.isSealed()
+                                : type.getDeclaredConstructors().length > 1 || type.getConstructors().length == 0);
+    }
+
+    private Set<Class<?>> classesWithFields() {
+        Set<Class<?>> all = new LinkedHashSet<>();
+        classes.forEach(type -> addWithFields(type, all));
+        return all;
     }
 
     /** A field may hold a class that the JSON does not show, as behind a {@code @JsonValue}. */

@@ -5,6 +5,7 @@ import io.reactorraft.json.internal.JsonBinding.Surplus;
 import io.reactorraft.json.internal.ValueComparison.Difference;
 import io.reactorraft.json.internal.ValueComparison.Rule;
 import java.nio.ByteBuffer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param isAlwaysExact whether every value of the type comes back
  */
 record RoundTrip<T>(
-        String typeName, JsonReader<T> exact, JsonReader<T> former, ValueLayouts layouts, boolean isAlwaysExact) {
+        String typeName, JsonReader<T> exact, UnmarkedJson<T> former, ValueLayouts layouts, boolean isAlwaysExact) {
     private static final String TOO_DEEP = "is nested too deeply";
 
     ByteBuffer writeCommand(T command) {
@@ -31,7 +32,7 @@ record RoundTrip<T>(
     private ByteBuffer write(T value, Rule rule, boolean isCommand) {
         Attempt attempt = new Attempt(value, exact, rule, isCommand);
         if (!attempt.isWhole()) {
-            Attempt unmarked = new Attempt(value, former, rule, isCommand);
+            Attempt unmarked = unmarked(value, rule, isCommand);
             if (unmarked.isWhole()) {
                 return JsonMark.NONE.addTo(unmarked.json);
             }
@@ -44,12 +45,12 @@ record RoundTrip<T>(
         if (isAlwaysExact) {
             return ByteBuffer.wrap(exact.binding().write(value));
         }
-        Attempt unmarked = new Attempt(value, former, Rule.STATE, false);
+        Attempt unmarked = unmarked(value, Rule.STATE, false);
         if (unmarked.isWhole()) {
             return JsonMark.NONE.addTo(unmarked.json);
         }
         Attempt attempt = new Attempt(value, exact, Rule.MESSAGE, false);
-        if (!attempt.isWhole() && new Attempt(value, former, Rule.MESSAGE, false).isWhole()) {
+        if (!attempt.isWhole() && unmarked(value, Rule.MESSAGE, false).isWhole()) {
             return JsonMark.NONE.addTo(unmarked.json);
         }
         return JsonMark.SUFFIX.addTo(attempt.requireWhole(false));
@@ -63,7 +64,16 @@ record RoundTrip<T>(
     }
 
     T read(byte[] json, JsonMark mark, Surplus surplus) {
-        return (mark == JsonMark.NONE ? former : exact).read(json, surplus);
+        return mark == JsonMark.NONE ? former.read(json, surplus) : exact.read(json, surplus);
+    }
+
+    /** The value must come back both for release 0.8, which asks only its own Jackson, and for {@link #read}. */
+    private Attempt unmarked(T value, Rule rule, boolean isLimited) {
+        Attempt attempt = new Attempt(value, former.jackson3(), rule, isLimited);
+        if (attempt.isWhole() && former.jackson2().get().isPresent()) {
+            attempt.check(value, rule, () -> former.read(attempt.json, Surplus.REFUSE));
+        }
+        return attempt;
     }
 
     /** One encoding and decoding of a value. */
@@ -73,10 +83,15 @@ record RoundTrip<T>(
         private @Nullable JsonFailure failure;
 
         Attempt(T value, JsonReader<T> reader, Rule rule, boolean isLimited) {
-            try {
+            check(value, rule, () -> {
                 json = reader.binding().write(value);
-                T copy = isLimited ? reader.readWithinLimits(json) : reader.read(json, Surplus.REFUSE);
-                difference = new ValueComparison(layouts, rule).between(value, copy);
+                return isLimited ? reader.readWithinLimits(json) : reader.read(json, Surplus.REFUSE);
+            });
+        }
+
+        void check(T value, Rule rule, Supplier<T> copy) {
+            try {
+                difference = new ValueComparison(layouts, rule).between(value, copy.get());
             } catch (JsonFailure failed) {
                 failure = failed;
             } catch (StackOverflowError tooDeep) {

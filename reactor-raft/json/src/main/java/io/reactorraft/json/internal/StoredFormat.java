@@ -4,6 +4,7 @@ import io.reactorraft.Codec;
 import java.lang.reflect.Type;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -40,6 +41,7 @@ public final class StoredFormat {
     private final Source source;
     private final Mappers exact;
     private final Mappers former;
+    private final Supplier<Mappers> formerOfJackson2;
     private final ValueLayouts layouts;
 
     /** All codecs of a type share its description, which is made at its first use. */
@@ -47,8 +49,9 @@ public final class StoredFormat {
 
     private StoredFormat(Source source, boolean ofMachine) {
         this.source = source;
-        this.exact = mappers(source, new Dialect(ofMachine, true));
-        this.former = mappers(source, new Dialect(ofMachine, false));
+        this.exact = mappers(source, new Dialect(ofMachine, true, true));
+        this.former = mappers(source, new Dialect(ofMachine, false, false));
+        this.formerOfJackson2 = new Lazy<>(() -> mappers(source, new Dialect(ofMachine, false, true)));
         this.layouts = new ValueLayouts(exact.main());
     }
 
@@ -105,10 +108,15 @@ public final class StoredFormat {
         JsonTypes types = exact.main().types();
         Type resolved = types.resolve(type);
         new TypeCheck(types, isState).requireReadable(resolved);
+        String name = types.classOf(resolved).getSimpleName();
+        Supplier<Optional<JsonReader<T>>> jackson2 =
+                new Lazy<>(() -> shape(type).get().hasChoiceOfConstructors()
+                        ? Optional.of(formerOfJackson2.get().reader(type))
+                        : Optional.empty());
         return new RoundTrip<>(
-                types.classOf(resolved).getSimpleName(),
+                name,
                 exact.reader(type),
-                former.reader(type),
+                new UnmarkedJson<>(name, former.reader(type), jackson2, layouts),
                 layouts,
                 source.isOwn() && SCALARS.contains(types.classOf(resolved)));
     }

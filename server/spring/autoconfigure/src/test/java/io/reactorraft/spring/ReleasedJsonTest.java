@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.reactorraft.RaftNode;
 import io.reactorraft.RaftNodeBuilder;
@@ -21,10 +22,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.core.JsonParser;
 import tools.jackson.databind.DeserializationContext;
@@ -65,6 +68,91 @@ class ReleasedJsonTest {
     @ValueSource(strings = {"08333870/jackson-2-values", "08333870/jackson-3-values"})
     void bytesShapesAndHashesAreThoseOfTheRelease(String recording) throws IOException {
         assertThat(RecordedValues.of(new Jackson3Codecs()).lines()).containsExactlyElementsOf(lines(recording));
+    }
+
+    /** The numbers are places in {@link RecordedBeans#VALUES}. Jackson 2 could not write the second value. */
+    @ParameterizedTest
+    @CsvSource({"2, 0", "2, 2", "2, 3", "3, 0", "3, 1", "3, 2", "3, 3"})
+    void aBeanComesBackWhicheverConstructorItsJacksonChose(int jackson, int place) throws IOException {
+        Object value = RecordedBeans.VALUES.get(place);
+
+        assertThat(decode(value.getClass(), beans(jackson).get(place)))
+                .usingRecursiveComparison()
+                .isEqualTo(value);
+    }
+
+    /** Release 0.8 reads these bytes with either Jackson, but for the value that Jackson 2 never could. */
+    @Test
+    void beansAreWrittenAsTheReleaseWroteThemWithJackson3() throws IOException {
+        assertThat(RecordedBeans.of(new Jackson3Codecs()).lines())
+                .containsExactlyElementsOf(Stream.concat(beans(3).stream().limit(4), Stream.of("refused"))
+                        .toList());
+    }
+
+    public static final class GrownPrice {
+        public String id = "";
+        public long amount;
+        public String currency = "EUR";
+
+        public GrownPrice() {}
+
+        public GrownPrice(String id, long amount) {
+            this.id = id;
+            this.amount = amount * 100;
+        }
+    }
+
+    @Test
+    void aBeanComesBackAfterItsClassGainedAProperty() throws IOException {
+        assertThat(decode(GrownPrice.class, beans(2).getFirst()).amount).isEqualTo(500);
+    }
+
+    public static final class AnnotatedArea {
+        public int width;
+        public int height;
+        int size;
+
+        public AnnotatedArea() {}
+
+        @JsonCreator
+        public AnnotatedArea(int width, int height) {
+            this.width = width;
+            this.height = height;
+            this.size = width * height;
+        }
+    }
+
+    public static final class AnnotatedPlainArea {
+        public int width;
+        public int height;
+        int size;
+
+        @JsonCreator
+        public AnnotatedPlainArea() {}
+
+        public AnnotatedPlainArea(int width, int height) {
+            this.width = width;
+            this.height = height;
+            this.size = width * height;
+        }
+    }
+
+    @Test
+    void jsonThatFitsBothConstructorsIsRefusedUntilTheClassNamesOne() throws IOException {
+        String area = beans(3).getLast();
+
+        assertThatThrownBy(() -> decode(RecordedBeans.Area.class, area))
+                .hasMessageContainingAll("Area.size", "@JsonCreator");
+        assertThat(decode(AnnotatedArea.class, area).size).isEqualTo(6);
+        assertThat(decode(AnnotatedPlainArea.class, area).size).isZero();
+    }
+
+    private static List<String> beans(int jackson) throws IOException {
+        return lines("08333870/jackson-" + jackson + "-beans");
+    }
+
+    private static <T> T decode(Class<T> type, String line) {
+        return new Jackson3Codecs().of(type).decode(UTF_8.encode(line.replace("\\n", "\n")));
     }
 
     /** The mapper of {@code tests/released/RecordOwnMapper.java}, ported as the manual says. */
