@@ -65,7 +65,11 @@ record MemberState(long index, List<SnapshotPart> locks, SnapshotHeader store) {
         for (PartPiece piece = PartPiece.parseFrom(frame(in));
                 piece.getPart() == 1;
                 piece = PartPiece.parseFrom(frame(in))) {
-            locks.add(SnapshotPart.parseFrom(piece.getData()));
+            SnapshotPart.Builder part = SnapshotPart.parseFrom(piece.getData()).toBuilder();
+            if (part.hasHeader()) {
+                part.getHeaderBuilder().clearFormat(); // 0.8 names an older format while there are no tables
+            }
+            locks.add(part.build());
         }
         return new MemberState(
                 index,
