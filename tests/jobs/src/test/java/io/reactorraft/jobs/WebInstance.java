@@ -18,8 +18,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** One instance of a web application, as its customers and its operator see it over HTTP. */
 interface WebInstance {
-    HttpClient HTTP =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    HttpClient HTTP = newClient();
     JsonMapper JSON = new JsonMapper();
 
     /** The status is 0 if no answer came. */
@@ -89,8 +88,22 @@ interface WebInstance {
                 .timeout(Duration.ofMinutes(2));
     }
 
-    private static CompletableFuture<Answer> send(HttpRequest.Builder request) {
-        return HTTP.sendAsync(request.build(), BodyHandlers.ofString())
+    /** No request follows one to the actuator on its connection, because such a request once got no answer on Spring Boot 3.5. */
+    private static CompletableFuture<Answer> send(HttpRequest.Builder builder) {
+        HttpRequest request = builder.build();
+        if (!request.uri().getPath().startsWith("/actuator/")) {
+            return send(HTTP, request);
+        }
+        HttpClient once = newClient();
+        return send(once, request).whenComplete((_, _) -> once.shutdown());
+    }
+
+    private static HttpClient newClient() {
+        return HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    }
+
+    private static CompletableFuture<Answer> send(HttpClient client, HttpRequest request) {
+        return client.sendAsync(request, BodyHandlers.ofString())
                 .thenApply(response -> new Answer(response.statusCode(), response.body()))
                 .exceptionally(failure -> new Answer(0, failure.toString()));
     }
