@@ -202,7 +202,7 @@ groups:
           severity: page
         annotations:
           summary: "The replicas of {{ $labels.job }} differ"
-          action: "In your own application, do not replace the member, and do not stop or roll back a canary that has been the leader, because callers have received the leader's outcomes. Run the member with the release that the leader ran. With discovery, restart it only if another member has the state. In a raft-server cluster where one member has the alarm, save a copy of its data directory for a bug report, and replace the member. If several members have the alarm, replace none yet, because their state may be the right one."
+          action: "In your own application, do not replace the member, and do not stop or roll back a canary that has been the leader, because callers have received the leader's outcomes. Run the member with the release that the leader ran. With discovery, restart it only if another member has the state. In a raft-server cluster, first start the members that are down. If then one follower has the alarm and the others do not, save a copy of its data directory for a bug report, and replace the member. Otherwise replace none yet, because the leader may be the wrong one."
           runbook_url: "{{ $externalLabels.raft_repository_url }}server/docs/operating/troubleshooting.md#divergence-outcome-differs-raftreplicasdiffer"
       # A server also raises the alarm "divergence".
       - alert: RaftStateDiffers
@@ -211,6 +211,8 @@ groups:
           severity: page
         annotations:
           summary: "The state of {{ $labels.instance }} differs from the leader's"
+          action: "If the alarm names your own state machine, fix the cause first, or a new member will differ in the same way. Then compare what the members read, and replace each member whose state is wrong."
+          runbook_url: "{{ $externalLabels.raft_repository_url }}server/docs/operating/troubleshooting.md#state-differs-raftstatediffers"
       - alert: RaftTwoGroups
         expr: raft_alarm{kind="two-groups"} == 1
         labels:

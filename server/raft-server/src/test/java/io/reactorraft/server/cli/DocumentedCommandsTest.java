@@ -44,6 +44,7 @@ class DocumentedCommandsTest {
         try (Stream<Path> files = Files.walk(ROOT.resolve("server/docs"))) {
             files.filter(each -> each.toString().endsWith(".md"))
                     .filter(each -> !each.startsWith(ROOT.resolve("server/docs/internals")))
+                    .filter(each -> !each.endsWith("changelog.md")) // it names what is gone
                     .forEach(pages::add);
         }
         List<String> code = new ArrayList<>();
