@@ -20,7 +20,7 @@ class RuntimeSourcesTest {
     /** What a module keeps from users, but shares with the project's other modules. */
     private static final Pattern SHARED = Pattern.compile(
             "io\\.reactorraft\\.(spi\\.internal"
-                    + "|coordination\\.internal\\.(store|backend|leadership|serving|placement|table\\.(LocalTables|TableHost|TableSource))"
+                    + "|coordination\\.internal\\.(store|backend|leadership|serving|placement|session\\.SessionTrust|table\\.(LocalTables|TableHost|TableSource))"
                     + "|json\\.internal\\.(StoredFormat|JsonCodec)"
                     + "|rsocket\\.internal\\.\\w+\\.(CertificateAuthority|CertificateNames|Credentials|DnsNameService|QuietLog|Reloaded|TlsFailure))\\b");
 

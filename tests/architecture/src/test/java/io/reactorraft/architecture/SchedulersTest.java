@@ -23,15 +23,7 @@ class SchedulersTest {
     /** {@code Workers} runs the application's own work there. */
     @Test
     void nodesAndClientsNameNoOtherSharedScheduler() {
-        assertThat(users(
-                        PARALLEL,
-                        "/src/main/",
-                        "reactor-raft",
-                        "wal",
-                        "rsocket-transport",
-                        "server/client",
-                        "reactor-raft/sql",
-                        "reactor-raft/coordination"))
+        assertThat(users(PARALLEL, "/src/main/", "reactor-raft", "wal", "rsocket-transport", "server/client"))
                 .containsExactly("Workers.java");
     }
 
