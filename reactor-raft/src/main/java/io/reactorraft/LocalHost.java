@@ -122,7 +122,9 @@ final class LocalHost implements RaftHost {
                 largest > settings.maxPendingBytes / 2,
                 "maxProposalBytes=" + largest,
                 "is more than half of the host's maxPendingBytes=" + settings.maxPendingBytes);
-        return listed.add(nodes.create(node, services, stateMachine, parts, signals));
+        RaftNode<C, R> created = listed.add(nodes.create(node, services, stateMachine, parts, signals));
+        metrics.addGroup(node.groupId());
+        return created;
     }
 
     @Override
