@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.harness.Chromium;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
@@ -110,11 +109,7 @@ final class Window {
     }
 
     private JsonNode send(String method, Map<String, ?> parameters) {
-        try {
-            return JSON.readTree(chromium.send(session, method, JSON.writeValueAsString(parameters)))
-                    .path("result");
-        } catch (IOException failed) {
-            throw new UncheckedIOException(failed);
-        }
+        return JSON.readTree(chromium.send(session, method, JSON.writeValueAsString(parameters)))
+                .path("result");
     }
 }
