@@ -243,7 +243,7 @@ class FullDiskTest {
         disk.forgetFiles();
         leftFree.set(0);
         disk.awaitFile();
-        Logs.append(store, Logs.entries(1, 3, ENTRY));
+        Logs.append(store, Logs.entries(1, 200, ENTRY)); // needs the new file, and so waits until the log has noted it
         assertThat(store.isFull()).isFalse();
     }
 }
