@@ -1,14 +1,7 @@
 package io.reactorraft.harness;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.io.FileDescriptor;
-import java.io.FileOutputStream;
-import java.io.PrintStream;
 import java.util.function.Consumer;
 import org.junit.platform.engine.TestExecutionResult;
-import org.junit.platform.engine.support.descriptor.ClassSource;
-import org.junit.platform.engine.support.descriptor.MethodSource;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
 
@@ -16,9 +9,9 @@ import org.junit.platform.launcher.TestIdentifier;
 public final class SkipsSayWhy implements TestExecutionListener {
     private final Consumer<String> console;
 
-    /** Surefire redirects {@code System.err} to a file, but passes the standard error of the process on. */
+    /** For JUnit, which finds this listener as a service. */
     public SkipsSayWhy() {
-        this(new PrintStream(new FileOutputStream(FileDescriptor.err), true, UTF_8)::println);
+        this(MavenConsole::print);
     }
 
     SkipsSayWhy(Consumer<String> console) {
@@ -27,7 +20,7 @@ public final class SkipsSayWhy implements TestExecutionListener {
 
     @Override
     public void executionSkipped(TestIdentifier test, String reason) {
-        console.accept("Skipped " + nameOf(test) + ": " + reason.replaceFirst("^Assumption failed: ", ""));
+        console.accept("Skipped " + MavenConsole.nameOf(test) + ": " + reason.replaceFirst("^Assumption failed: ", ""));
     }
 
     @Override
@@ -36,21 +29,5 @@ public final class SkipsSayWhy implements TestExecutionListener {
             executionSkipped(
                     test, result.getThrowable().map(Throwable::getMessage).orElse("no reason was given"));
         }
-    }
-
-    private static String nameOf(TestIdentifier test) {
-        Object source = test.getSource().orElse(null);
-        if (source instanceof ClassSource whole) {
-            return withoutPackage(whole.getClassName());
-        }
-        if (!(source instanceof MethodSource method)) {
-            return test.getDisplayName();
-        }
-        String name = withoutPackage(method.getClassName()) + "." + method.getMethodName();
-        return test.getDisplayName().startsWith(method.getMethodName()) ? name : name + " " + test.getDisplayName();
-    }
-
-    private static String withoutPackage(String className) {
-        return className.substring(className.lastIndexOf('.') + 1);
     }
 }
