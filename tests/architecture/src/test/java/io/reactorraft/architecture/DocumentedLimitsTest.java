@@ -3,8 +3,6 @@ package io.reactorraft.architecture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaField;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import io.reactorraft.RaftConfig;
 import io.reactorraft.rsocket.RSocketTransportConfig;
 import java.lang.reflect.Field;
@@ -16,9 +14,11 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The page on limits has the values that the code has. */
+@Tag("slow")
 class DocumentedLimitsTest {
 
     private static final Pattern ROW = Pattern.compile("(?m)^\\| .* \\| ([^|]+) \\| [^|]+ \\| `([\\w.]+)` \\|$");
@@ -48,20 +48,16 @@ class DocumentedLimitsTest {
 
     /** The constants of the engine, the log and the transport, by names of the form {@code Class.CONSTANT}. */
     private static Map<String, List<Double>> constants() {
-        return new ClassFileImporter()
-                        .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-                        .importPackages("io.reactorraft")
-                        .stream()
-                        .filter(type -> type.getPackageName()
-                                .matches(
-                                        "io\\.reactorraft(\\.replicated|\\.spi|\\.rsocket|\\.wal)?(\\.internal\\..*)?"))
-                        .flatMap(type -> type.getFields().stream())
-                        .filter(field -> field.getName().matches("[A-Z_]+"))
-                        .filter(field -> List.of("int", "long", Duration.class.getName())
-                                .contains(field.getRawType().getName()))
-                        .collect(Collectors.groupingBy(
-                                field -> field.getOwner().getSimpleName() + "." + field.getName(),
-                                Collectors.mapping(DocumentedLimitsTest::value, Collectors.toList())));
+        return Modules.classes().stream()
+                .filter(type -> type.getPackageName()
+                        .matches("io\\.reactorraft(\\.replicated|\\.spi|\\.rsocket|\\.wal)?(\\.internal\\..*)?"))
+                .flatMap(type -> type.getFields().stream())
+                .filter(field -> field.getName().matches("[A-Z_]+"))
+                .filter(field -> List.of("int", "long", Duration.class.getName())
+                        .contains(field.getRawType().getName()))
+                .collect(Collectors.groupingBy(
+                        field -> field.getOwner().getSimpleName() + "." + field.getName(),
+                        Collectors.mapping(DocumentedLimitsTest::value, Collectors.toList())));
     }
 
     private static double value(JavaField constant) {

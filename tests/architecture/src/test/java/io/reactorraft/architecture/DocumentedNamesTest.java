@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -26,9 +27,10 @@ import tools.jackson.databind.json.JsonMapper;
  *
  * <p>The test compares the parameters of a method, but not its result.
  */
+@Tag("slow")
 class DocumentedNamesTest {
     private static final Path RECORD = Pages.ROOT.resolve("tests/released/08333870");
-    private static final JavaClasses PRESENT = Modules.load(Modules.all());
+    private static final JavaClasses PRESENT = Modules.classes();
 
     /** The older sections name what they have added, which excuses no removal. */
     private static final String CHANGES =

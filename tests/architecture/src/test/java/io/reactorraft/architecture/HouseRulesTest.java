@@ -12,15 +12,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Holds the code to the rules, and each rule to a class of this module's tests that violates it. */
+@Tag("slow")
 class HouseRulesTest {
 
-    private static final JavaClasses CODE = Modules.load(Modules.all());
+    private static final JavaClasses CODE = Modules.classes();
 
     private static final JavaClasses VIOLATIONS = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.ONLY_INCLUDE_TESTS)

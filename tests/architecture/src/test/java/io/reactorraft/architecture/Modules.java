@@ -25,6 +25,15 @@ final class Modules {
                 .toList();
     }
 
+    /** The classes of all modules. Reading them takes seconds, so all tests share them. */
+    static JavaClasses classes() {
+        return Loaded.CLASSES;
+    }
+
+    private static final class Loaded {
+        static final JavaClasses CLASSES = load(all());
+    }
+
     /** Fails if one of the modules gives no class. */
     static JavaClasses load(List<Path> modules) {
         List<Path> folders = modules.stream()

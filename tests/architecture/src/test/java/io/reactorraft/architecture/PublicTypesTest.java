@@ -12,14 +12,16 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A public type is a promise. So a type is public only if a user page names it, or if the signatures of such a type lead to it. */
+@Tag("slow")
 class PublicTypesTest {
     /** These types need package-private members of the API, and so cannot move into an internal package. */
     private static final Set<String> TIED_TO_THE_API = Set.of("LogInspection", "RemoteCoordination", "VirtualNode");
 
-    private static final JavaClasses CODE = Modules.load(Modules.all());
+    private static final JavaClasses CODE = Modules.classes();
 
     @Test
     void everyPublicTypeIsShownOrNeeded() {

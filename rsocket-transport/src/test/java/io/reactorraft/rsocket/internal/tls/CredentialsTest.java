@@ -23,7 +23,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The files of a member, in the forms in which tools write them and people save them. */
 class CredentialsTest {
@@ -48,7 +47,7 @@ class CredentialsTest {
 
     @Test
     void aKeyMayBeInPkcs1AsCertManagerWritesIt() throws Exception {
-        KeyPair rsa = keyPair("RSA", 2048);
+        KeyPair rsa = keyPair("RSA", 1024);
         files = authority.issue("rsa", rsa, "a");
         byte[] pkcs8 = rsa.getPrivate().getEncoded();
 
@@ -78,9 +77,9 @@ class CredentialsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"RSA", "EC", "Ed25519", "RSASSA-PSS"})
-    void aKeyMayBeOfAnyAlgorithmOfTls(String algorithm) throws Exception {
-        KeyPair pair = KeyPairGenerator.getInstance(algorithm).generateKeyPair();
+    @CsvSource({"RSA,1024", "EC,384", "Ed25519,255", "RSASSA-PSS,1024"})
+    void aKeyMayBeOfAnyAlgorithmOfTls(String algorithm, int bits) throws Exception {
+        KeyPair pair = keyPair(algorithm, bits);
         files = authority.issue("any", pair, "a");
 
         assertThat(Credentials.read(files).key()).isEqualTo(pair.getPrivate());

@@ -13,11 +13,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ServerTlsTest {
 
     @ParameterizedTest
-    @CsvSource({"EC,true", "RSA,true", "RSASSA-PSS,false", "Ed25519,false"})
-    void boringSslIsGivenOnlyKeysThatItCanUse(String algorithm, boolean usable) throws GeneralSecurityException {
+    @CsvSource({"EC,256,true", "RSA,512,true", "RSASSA-PSS,512,false", "Ed25519,255,false"})
+    void boringSslIsGivenOnlyKeysThatItCanUse(String algorithm, int bits, boolean usable)
+            throws GeneralSecurityException {
         SslProvider expected = usable && OpenSsl.isAvailable() ? SslProvider.OPENSSL : SslProvider.JDK;
-        PrivateKey key =
-                KeyPairGenerator.getInstance(algorithm).generateKeyPair().getPrivate();
+        KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
+        generator.initialize(bits); // an RSA key of the default size takes seconds
+        PrivateKey key = generator.generateKeyPair().getPrivate();
         assertThat(ServerTls.provider(key, false)).isEqualTo(expected);
         assertThat(ServerTls.provider(key, true)).isEqualTo(SslProvider.JDK);
     }

@@ -8,6 +8,7 @@ import io.reactorraft.Committed;
 import io.reactorraft.ExactNumbers;
 import io.reactorraft.RaftNode;
 import io.reactorraft.evolution.HashedState;
+import io.reactorraft.harness.FullCampaign;
 import io.reactorraft.machine.PureMachine;
 import io.reactorraft.machine.Step;
 import io.reactorraft.testkit.internal.memory.InMemoryDisk;
@@ -20,6 +21,8 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Mono;
@@ -120,15 +123,25 @@ class DefaultHashTest {
         assertNoAlarm();
     }
 
-    /** The plain codec stands for release 0.7, which has no default hash. */
     @Test
+    @Tag("slow")
+    void aRolloutOfEachReleaseAndARollbackRaiseNoAlarm() {
+        rollOutWithoutAlarm(IntStream.of(1, 2, 3, 0));
+    }
+
+    @Test
+    @FullCampaign
     void twentyRolloutsAndRollbacksRaiseNoAlarm() {
+        rollOutWithoutAlarm(new Random(1).ints(20, 0, 4));
+    }
+
+    /** Release 0 has a plain codec, and so no default hash. Release 3 has a hash of its own. */
+    private void rollOutWithoutAlarm(IntStream rollouts) {
         List<Codec<Long>> releases = List.of(Codec.int64(), new ExactNumbers(1), new ExactNumbers(2));
         Random random = new Random(1);
         group.startAll(() -> new Sum(releases.get(0), () -> 0));
 
-        for (int rollout = 0; rollout < 20; rollout++) {
-            int release = random.nextInt(releases.size() + 1);
+        for (int release : rollouts.toArray()) {
             for (String id : group.ids) {
                 group.restart(
                         id, release < releases.size() ? new Sum(releases.get(release), () -> 0) : new OwnHash(() -> 0));
@@ -158,6 +171,7 @@ class DefaultHashTest {
 
     /** With real threads, since virtual time has only one. */
     @Test
+    @Tag("slow")
     void aSlowHashGetsTheCapturedStateAndDelaysNoWrite(@TempDir Path directory) {
         record Call(long state, boolean mayBlock) {}
         CompletableFuture<Call> begun = new CompletableFuture<>();

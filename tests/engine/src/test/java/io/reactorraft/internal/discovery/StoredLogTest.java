@@ -20,6 +20,7 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -126,6 +127,7 @@ class StoredLogTest {
     }
 
     @Test
+    @Tag("slow")
     void aLearnerOfSeveralVotersStaysWhileTheStoreTakesNoWrites() {
         pods.maxVoters = 3;
         List<Pod> all = pods.bootstrap(4);
@@ -211,6 +213,7 @@ class StoredLogTest {
     }
 
     @Test
+    @Tag("slow")
     void aSmallWriteCostsTheStoreLittleHoweverLargeTheStateIs() {
         Pod pod = pods.bootstrap(1).get(0);
         IntStream.range(0, 3).forEach(each -> write(pod, MEBIBYTE));
@@ -226,17 +229,22 @@ class StoredLogTest {
     }
 
     @Test
+    @Tag("slow")
     void snapshotsReplaceTheLogAndHaveNoLimitOfTheirOwn() {
         Pod pod = pods.bootstrap(1).get(0);
 
-        IntStream.range(0, 70).forEach(each -> write(pod, each + MEBIBYTE));
-        pass(2);
+        IntStream.range(0, 4).forEach(each -> write(pod, each + MEBIBYTE));
+        pass(4);
+        assertThat(store.record().getState().getBytes()).isGreaterThan(4 << 20);
+        IntStream.range(4, 28).forEach(each -> pod.state.words.add(each + MEBIBYTE)); // far cheaper than writes
+        IntStream.range(28, 33).forEach(each -> write(pod, each + MEBIBYTE));
+        pass(4);
 
         long bytes = store.dump("state-").values().stream()
                 .mapToLong(row -> row.value().remaining())
                 .sum();
         assertThat(store.record().getState().getBytes()).isGreaterThan(32 << 20);
-        assertThat(bytes).isLessThan(72 << 20);
+        assertThat(bytes).isLessThan(35 << 20);
         assertThat(store.dump("").values())
                 .as("pieces that fit into a packet of 1 MiB as text")
                 .allMatch(piece -> 2 * piece.value().remaining() < 1_000_000);
@@ -244,12 +252,13 @@ class StoredLogTest {
     }
 
     @Test
+    @Tag("slow")
     void snapshotsChangeTheRecordRarelyUnderAnyLoad() {
         Pod pod = pods.bootstrap(1).get(0);
         Set<String> snapshots = new HashSet<>();
 
         for (int each = 0; each < 100; each++) {
-            write(pod, MEBIBYTE);
+            write(pod, MEBIBYTE.substring(0, 128 << 10)); // by its weight alone, the log would need six snapshots
             pod.state.words.clear();
             snapshots.add(store.record().getState().getWriter());
         }
@@ -272,6 +281,7 @@ class StoredLogTest {
     }
 
     @Test
+    @Tag("slow")
     void writesAreRefusedOnceFailingSnapshotsHaveLetTheLogGrowTooLong() {
         Pod pod = pods.bootstrap(1).get(0);
         failWritesOf("state-[0-9].*");
@@ -362,6 +372,7 @@ class StoredLogTest {
     }
 
     @Test
+    @Tag("slow")
     void aSnapshotWhoseFirstPieceAFailoverHasLostIsNotNamed() {
         Pod pod = pods.bootstrap(1).get(0);
         boolean[] hasFailedOver = {false};
