@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -27,6 +28,7 @@ class HostileMessagesTest {
             List.of("n1", "n2", "n3", "n2", "n3", "n2", "n3", "n2", "n3", "n2", "n3", "stranger", "");
 
     @Test
+    @Tag("slow")
     void noMessageMakesANodeThrow() {
         long taken = 0;
         for (int seed = 0; seed < SEEDS; seed++) {

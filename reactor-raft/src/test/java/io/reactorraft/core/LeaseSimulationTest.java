@@ -3,6 +3,7 @@ package io.reactorraft.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -10,6 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Thesis §6.4.1: nobody commits behind the back of a leader with a lease. {@code -Dcore.lease.seeds=N} runs more histories, a
  * failure names its seed.
  */
+@Tag("slow")
 class LeaseSimulationTest {
 
     private static final int STEPS = 6_000;

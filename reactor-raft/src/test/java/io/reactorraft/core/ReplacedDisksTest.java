@@ -41,6 +41,7 @@ class ReplacedDisksTest {
     private final Map<String, Integer> reached = new TreeMap<>();
 
     @Test
+    @Tag("slow")
     void onlyRecordedDisksMakeAMajority() {
         explore(200);
     }

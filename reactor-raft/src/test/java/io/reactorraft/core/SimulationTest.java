@@ -3,6 +3,7 @@ package io.reactorraft.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -24,16 +25,19 @@ class SimulationTest {
     }
 
     @Test
+    @Tag("slow")
     void aFixedGroupWithSlowDisksNeverDisagreesAndComesToRest() {
         assertThat(run(true, false)).isPositive();
     }
 
     @Test
+    @Tag("slow")
     void aGroupWhoseMembersChangeNeverDisagreesAndComesToRest() {
         assertThat(run(false, true)).isPositive();
     }
 
     @Test
+    @Tag("slow")
     void aGroupWhoseMembersChangeWithSlowDisksNeverDisagreesAndComesToRest() {
         assertThat(run(true, true)).isPositive();
     }

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.reactorraft.core.TieBreakSimulation.Reached;
 import java.util.EnumMap;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code -Dcore.tie.seeds=N} runs more histories. A failure names its seed. */
+@Tag("slow")
 class TieBreakSimulationTest {
 
     private static final int STEPS = 4_000;

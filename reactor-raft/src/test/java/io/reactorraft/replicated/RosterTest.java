@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 public class RosterTest {
@@ -125,6 +126,7 @@ public class RosterTest {
     }
 
     @Test
+    @Tag("slow")
     void onlySoManyRemovedMembersAreRemembered() {
         Roster roster = THREE;
         for (int i = 0; i < Roster.MAX_REMOVED + 5; i++) {

@@ -8,6 +8,7 @@ import io.reactorraft.proto.Payload;
 import io.reactorraft.proto.SessionOutcome;
 import io.reactorraft.replicated.SessionTable.Standing;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SessionTableTest {
@@ -100,6 +101,7 @@ class SessionTableTest {
 
     /** Seed printed by the message: a replica that came from a snapshot decides like one that saw the whole log. */
     @Test
+    @Tag("slow")
     void aReplicaThatWasRestoredFromASnapshotGoesOnLikeOneThatWasNot() throws Exception {
         for (long seed = 1; seed <= 20; seed++) {
             Random random = new Random(seed);

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Mono;
@@ -49,6 +50,7 @@ class BusyApplicationTest {
     }
 
     @Test
+    @Tag("slow")
     void membersRenewACertificateConnectAndStayConnected(@TempDir Path directory) {
         TestCertificates authority = new TestCertificates(directory, "ours");
         RSocketTransportConfig config = Cluster.PATIENT.withKeepAlive(Duration.ofMillis(500), Duration.ofSeconds(24));

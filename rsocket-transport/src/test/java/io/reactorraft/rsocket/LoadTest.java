@@ -19,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
 
@@ -27,6 +28,7 @@ class LoadTest {
     private static final RSocketTransportConfig ROOMY = Cluster.PATIENT.withMaxQueuedMessages(200_000);
 
     @Test
+    @Tag("slow")
     void aHundredThousandMessagesArriveInOrderFromBothSidesAtOnce() throws InterruptedException {
         int count = 100_000;
         try (Cluster cluster = new Cluster(ROOMY)) {

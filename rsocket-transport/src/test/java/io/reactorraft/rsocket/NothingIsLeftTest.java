@@ -30,6 +30,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.BaseSubscriber;
@@ -64,6 +65,7 @@ public class NothingIsLeftTest {
     }
 
     @Test
+    @Tag("slow")
     void nothingLeaksAfterMessagesRequestsAndASnapshot() throws Exception {
         String address;
         try (Cluster cluster = new Cluster()) {
@@ -96,6 +98,7 @@ public class NothingIsLeftTest {
     }
 
     @Test
+    @Tag("slow")
     void nothingLeaksAfterAPeerThatReadNothing() {
         CountDownLatch stall = new CountDownLatch(1);
         Cluster cluster = new Cluster();
@@ -125,6 +128,7 @@ public class NothingIsLeftTest {
     }
 
     @Test
+    @Tag("slow")
     void nothingLeaksAfterRequestsThatNobodyAnswers() {
         try (Cluster cluster = new Cluster()) {
             TransportNode a = cluster.start("a");
@@ -141,6 +145,7 @@ public class NothingIsLeftTest {
 
     /** A caller sends its first request right behind its SETUP frame. RSocket reads no further once it has refused that frame. */
     @Test
+    @Tag("slow")
     void nothingLeaksAfterACallerWhoseCertificateNamesAnother(@TempDir Path directory) {
         TestCertificates authority = new TestCertificates(directory, "ours");
         try (Cluster left = new Cluster(Cluster.PATIENT.withTls(authority.issue("a", "another")));

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Versions of TLS before 1.2 are refused, whatever the JDK's own settings allow: the greeting is written by hand. */
+@Tag("slow")
 class OldTlsTest {
     private static final int SSL_3 = 0x0300;
     private static final int TLS_1_1 = 0x0302;
@@ -46,7 +47,6 @@ class OldTlsTest {
     }
 
     @Test
-    @Tag("slow")
     void aClientHelloOfTls12IsAnswered() throws IOException {
         try (Cluster cluster = cluster()) {
             TransportNode a = cluster.start("a");

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Flux;
@@ -82,6 +83,7 @@ class RefusedDialsTest {
     }
 
     @Test
+    @Tag("slow")
     void eachDifferenceInTlsRefusesTheHandshakeAndIsNamed() {
         TestCertificates authority = new TestCertificates(directory, "ours");
         Side plain = start("ours", PLAIN);
@@ -102,6 +104,7 @@ class RefusedDialsTest {
     }
 
     @Test
+    @Tag("slow")
     void aProxyThatClosesOrResetsSaysNothing() {
         RSocketTransportConfig brief =
                 PLAIN.withConnectTimeout(Duration.ofMillis(200)).withHandshakeTimeout(Duration.ofMillis(200));

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Flux;
@@ -74,6 +75,7 @@ class SharedTlsTest {
     }
 
     @Test
+    @Tag("slow")
     void instancesThatStartTogetherAgreeOnACertificateAndKeepStrangersOut() {
         Flux.just(instance(), instance())
                 .flatMap(node -> node.start().then(node.ready()))

@@ -28,6 +28,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
@@ -41,6 +42,7 @@ class StandingConnectionTest {
 
     /** A node that has found its group leaves the transport for a moment, and then reads who its members are. */
     @Test
+    @Tag("slow")
     void waitsForAGroupThatStarts() throws InterruptedException {
         RSocketTransportConfig config = Cluster.PATIENT.withCloseGrace(Duration.ofSeconds(2));
         try (Cluster cluster = new Cluster(config)) {

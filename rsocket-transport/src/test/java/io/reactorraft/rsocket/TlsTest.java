@@ -28,6 +28,7 @@ import java.util.List;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Flux;
@@ -77,6 +78,7 @@ class TlsTest {
     }
 
     @Test
+    @Tag("slow")
     void aCertificateMayNameTheHostInsteadOfTheId() {
         TransportNode a = start("a", authority.issue("a", "127.0.0.1"));
         TransportNode b = start("b", authority.issue("b", "127.0.0.1"));
@@ -119,6 +121,7 @@ class TlsTest {
     }
 
     @Test
+    @Tag("slow")
     void theRefusalOfOneWhoAnswersWithTheCertificateOfAnotherIsNotBelieved() {
         TransportNode a = start("a", authority.issue("a", "a"));
         TransportNode thief = start("b", authority.issue("c", "c"));
@@ -162,6 +165,7 @@ class TlsTest {
     }
 
     @Test
+    @Tag("slow")
     void versions12And13AreSpoken() throws Exception {
         TransportNode a = start("a", authority.issue("a", "a"));
         TlsFiles ofC = authority.issue("c", "c");
@@ -202,6 +206,7 @@ class TlsTest {
     }
 
     @Test
+    @Tag("slow")
     void aRenewedCertificateIsUsedForNewConnectionsAndNoneIsDropped() throws IOException {
         TlsFiles ofA = authority.issue("a", "c");
         TransportNode a = start("a", ofA);
@@ -282,6 +287,7 @@ class TlsTest {
     }
 
     @Test
+    @Tag("slow")
     void aClusterChangesToTlsOneMemberAfterTheOther() {
         RSocketTransportConfig both = PLAIN.withPlainTextPeers(true);
         TransportNode old = start("a", PLAIN);

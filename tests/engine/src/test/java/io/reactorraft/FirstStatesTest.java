@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -187,6 +188,7 @@ class FirstStatesTest {
     }
 
     @Test
+    @Tag("slow")
     void aCrashAtAnyMomentOfTheFirstStartLeavesAFirstStateOrNoCommand() {
         for (int millis = 0; millis < 60; millis += 2) {
             files.clear();

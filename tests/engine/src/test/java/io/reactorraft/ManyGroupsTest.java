@@ -36,6 +36,7 @@ import reactor.test.scheduler.VirtualTimeScheduler;
 class ManyGroupsTest {
 
     @Test
+    @Tag("slow")
     void twelveGroupsDoNotDisturbEachOther() {
         new Simulated(1, 12).run();
     }

@@ -13,10 +13,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.DoubleSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What an entry costs in garbage, on its way to the disk and back. */
+@Tag("slow")
 class AllocationTest {
     /** One byte is the bar, held by the benchmark; code that is not compiled yet allocates what compiled code does not. */
     private static final int MOST_BYTES = 4;

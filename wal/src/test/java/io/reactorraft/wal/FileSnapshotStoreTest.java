@@ -15,6 +15,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class FileSnapshotStoreTest extends SnapshotStoreContract {
@@ -36,6 +37,7 @@ class FileSnapshotStoreTest extends SnapshotStoreContract {
     }
 
     @Test
+    @Tag("slow")
     void theLargestBufferIsReadAfterARestart() {
         List<ByteString> content = List.of(ByteString.copyFrom(new byte[SnapshotStore.MAX_BUFFER_BYTES]));
         SnapshotStore store = open();

@@ -17,6 +17,7 @@ import java.util.ServiceLoader;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Mono;
@@ -150,6 +151,7 @@ public class LimitsTest {
 
     /** A thread that is no daemon keeps a program from ending when its {@code main} returns. */
     @Test
+    @Tag("slow")
     void closedStoresLetTheProgramEnd() throws Exception {
         assertThat(new OtherJvm().run(CloseStores.class, directory).last()).isEqualTo("threads that still run: []");
     }

@@ -20,6 +20,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.Disposable;
@@ -60,6 +61,7 @@ class LogBudgetTest {
     }
 
     @Test
+    @Tag("slow")
     void equallySlowGroupsKeepTheLogWithinItsBudgetWithFewSnapshots() throws IOException {
         open(CONFIG);
         List<String> groups = groups(50);
@@ -140,6 +142,7 @@ class LogBudgetTest {
 
     /** Whether the last entries of a segment are in one batch with its end differs from run to run. */
     @RepeatedTest(10)
+    @Tag("slow")
     void aDiskThatIsSmallerThanTheBudgetAsksForSnapshotsWhenItIsFull() throws IOException {
         FickleDisk disk = new FickleDisk();
         open(CONFIG, LogBudget.of(CONFIG), disk);

@@ -31,6 +31,7 @@ class OddDocumentsTest {
 
     /** The power fails when the first pages of a batch have reached the disk. The start then gives back the room after them. */
     @ParameterizedTest
+    @Tag("slow")
     @ValueSource(ints = {1, 2, 40, 500})
     void theWholeEntriesOfATornDocumentAreRead(int whole) throws IOException {
         ChronicleLogStore store = Logs.open(directory, UNCACHED);

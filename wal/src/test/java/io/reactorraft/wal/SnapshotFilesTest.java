@@ -34,6 +34,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Flux;
@@ -100,6 +101,7 @@ class SnapshotFilesTest {
     }
 
     @Test
+    @Tag("slow")
     void aLargeSnapshotIsSyncedAsItGoesAndNeverWholeInMemory() {
         AtomicInteger syncs = new AtomicInteger();
         FileSnapshotStore store = open(SnapshotConfig.defaults(), new BeforeSync(syncs::incrementAndGet));

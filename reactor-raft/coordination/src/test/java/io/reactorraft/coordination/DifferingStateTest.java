@@ -37,6 +37,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -147,6 +148,7 @@ class DifferingStateTest {
     }
 
     @ParameterizedTest
+    @Tag("slow")
     @EnumSource
     void aMemberWhoseStateDiffersRaisesTheAlarmAlone(Damage damage) {
         Instance damaged = follower();

@@ -26,6 +26,7 @@ class EngineSimulationTest {
     private static final int QUIET_STEPS = 1_000;
 
     @Test
+    @Tag("slow")
     void locksExcludeWhateverFails() {
         run(1, 1);
     }

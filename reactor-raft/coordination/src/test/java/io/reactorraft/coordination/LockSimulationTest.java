@@ -39,6 +39,7 @@ class LockSimulationTest {
     }
 
     @Test
+    @Tag("slow")
     void clocksThatAreFurtherApartThanAllowedAreNoticed() {
         assertThatThrownBy(() -> run(1, ENOUGH, CoordinationState::apply, 0.4)).isInstanceOf(AssertionError.class);
     }

@@ -11,12 +11,14 @@ import liquibase.Liquibase;
 import liquibase.database.jvm.JdbcConnection;
 import liquibase.resource.ClassLoaderResourceAccessor;
 import org.flywaydb.core.Flyway;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ScriptsTest {
 
     @Test
+    @Tag("slow")
     void flywayRunsTheScript(@TempDir Path migrations) throws IOException {
         Database database = Database.h2("flyway");
         Files.writeString(migrations.resolve("V1__reactor_raft.sql"), script("h2"));
@@ -29,6 +31,7 @@ class ScriptsTest {
     }
 
     @Test
+    @Tag("slow")
     void liquibaseRunsTheChangelog() throws Exception {
         runChangelog(Database.h2("liquibase"));
     }

@@ -8,6 +8,7 @@ import io.reactorraft.internal.threads.NodeThreads;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -55,6 +56,7 @@ class LifecycleTest {
 
     /** Whoever comes first: the start gets ahead between any two steps of what ends it. */
     @ParameterizedTest
+    @Tag("slow")
     @ValueSource(booleans = {true, false})
     void aStopOrFailureThatRacesWithTheStartClosesTheNode(boolean failing) {
         for (int i = 0; i < RACES; i++) {

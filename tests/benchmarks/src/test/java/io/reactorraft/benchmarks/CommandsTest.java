@@ -17,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
+@Tag("slow")
 class CommandsTest {
     private static final List<String> COMMANDS = List.of(
             "compare",
@@ -108,7 +109,6 @@ class CommandsTest {
     }
 
     @Test
-    @Tag("slow")
     void theLogIsMeasuredBesideAPlainFile(@TempDir Path directory) {
         int code =
                 execute("log", "--entries", "4", "--seconds", "1", "--read-back", "2", "--dir", directory.toString());

@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import reactor.core.publisher.Flux;
@@ -106,6 +107,7 @@ class ClientTest {
     }
 
     @Test
+    @Tag("slow")
     void aRangeOfManyPagesIsOfOneRevisionAndAWatchGoesOnFromThere() {
         List<String> names =
                 IntStream.range(0, 40).mapToObj("range/%02d"::formatted).toList();

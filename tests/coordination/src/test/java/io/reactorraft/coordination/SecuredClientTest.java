@@ -32,6 +32,7 @@ import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -43,6 +44,7 @@ import reactor.netty.tcp.TcpServer;
 
 /** The client against one real server with TLS and tokens. */
 @Isolated
+@Tag("slow")
 class SecuredClientTest {
     private static final Duration DAY = Duration.ofDays(1);
     private static final String WRITER = "writer-0123456789abcdef";

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -152,6 +153,7 @@ class PureMachineTest {
     }
 
     @ParameterizedTest
+    @Tag("slow")
     @ValueSource(ints = {0, 1, StateBytes.BUFFER_BYTES, 3 * StateBytes.BUFFER_BYTES + 1})
     void aSnapshotHasTheStateOfItsCallAndOutlastsARestart(int bytes) {
         String text = "x".repeat(bytes);

@@ -8,6 +8,7 @@ import io.reactorraft.spi.LogStore.Kept;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +34,7 @@ class HeldLogTest {
     }
 
     @Test
+    @Tag("slow")
     void aFewEntriesAreCheaperThanALargeStore() {
         nodes.stop(away);
         List<String> written = nodes.write(0, 100);
@@ -99,6 +101,7 @@ class HeldLogTest {
     }
 
     @ParameterizedTest(name = "{0} GiB of files, {1} GiB free, full index: {2}")
+    @Tag("slow")
     @CsvSource({
         "20, 80, false, 0",
         "21, 80, false, 1", // more than the host's stores

@@ -40,6 +40,7 @@ import reactor.core.publisher.Flux;
  * <p>The streams never complete, so the TCK leaves out the rules that need an end. Each stream is therefore also checked behind
  * {@code take}, which passes the demand on. No rule may be left out there.
  */
+@Tag("slow")
 class CommittedPublisherTest {
     /** The TCK waits so long for a signal that must come. */
     private static final long SIGNAL_MILLIS = SOON.toMillis();
@@ -78,7 +79,6 @@ class CommittedPublisherTest {
 
     /** Subscribers begin at different positions, so the rules that compare subscribers see only the kinds of the updates. */
     @TestFactory
-    @Tag("slow")
     Stream<DynamicNode> followPassesTheReactiveStreamsTckAfterAGap() {
         RaftNode<Long, Long> node = startedNode();
         Flux<Update<Long, Long>> updates = node.follow(OF_ANOTHER_GROUP, () -> 0L);
@@ -90,7 +90,6 @@ class CommittedPublisherTest {
 
     /** The rules count elements, and a watch skips values. So a query's result changes once after each value, and a write follows. */
     @TestFactory
-    @Tag("slow")
     Stream<DynamicNode> watchPassesTheReactiveStreamsTck() {
         RaftNode<Long, Long> node = startedNode();
         Flux<Long> values = Flux.defer(() -> {

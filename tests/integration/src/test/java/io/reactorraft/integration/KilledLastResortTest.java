@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.Disposable;
@@ -31,6 +32,7 @@ import reactor.core.publisher.Mono;
  * A forced new cluster, and one that begins with a state, over real logs, with the process killed at any call that writes:
  * the next start, or doing it once more, ends well and loses nothing. {@code -Dlast.resort.kills=N} for more than a few.
  */
+@Tag("slow")
 class KilledLastResortTest {
     private static final int KILLS = Integer.getInteger("last.resort.kills", 3);
 

@@ -24,6 +24,7 @@ import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
 /** Nothing that a node does blocks its loop, its sockets or its signals; and who does would be seen. */
+@Tag("slow")
 class NothingBlocksTest {
     private static final Duration SOON = Duration.ofMinutes(2);
 
@@ -108,7 +109,6 @@ class NothingBlocksTest {
     }
 
     @Test
-    @Tag("slow")
     void threeMembersDoAllTheyCanAndNoneOfItBlocks() {
         Trio trio = new Trio(directory);
         trio.start();

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
@@ -32,6 +33,7 @@ import reactor.core.scheduler.Schedulers;
 import reactor.util.retry.Retry;
 
 /** Groups on a shared log with default settings, real files and real ports: what they take of disk and heap, and their deletion. */
+@Tag("slow")
 class SharedLogBoundsTest {
     private static final Logger LOG = LoggerFactory.getLogger(SharedLogBoundsTest.class);
     private static final Duration LONG = Duration.ofMinutes(10);

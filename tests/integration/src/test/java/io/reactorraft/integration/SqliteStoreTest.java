@@ -26,12 +26,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** The SQLite example's store beside a real log: what an operator may do wrong with its files, and a backup. */
+@Tag("slow")
 class SqliteStoreTest {
     private static final int TRANSFERS = 40;
 

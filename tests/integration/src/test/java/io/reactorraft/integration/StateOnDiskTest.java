@@ -19,12 +19,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** First states in real files, of groups that share a log and a snapshot store. A count that outlives its node stands for a database. */
+@Tag("slow")
 class StateOnDiskTest {
     private static final Duration SOON = Duration.ofMinutes(1);
 

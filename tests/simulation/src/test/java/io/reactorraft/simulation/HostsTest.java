@@ -20,6 +20,7 @@ class HostsTest {
     private final StringWriter out = new StringWriter();
 
     @Test
+    @Tag("slow")
     void aSeedIsCleanAndGivesTheSameRunWhetherItIsToldOrNot() {
         List<String> story = new ArrayList<>();
         HostRun.Result told = HostRun.run(1, story::add);
@@ -39,6 +40,7 @@ class HostsTest {
     }
 
     @ParameterizedTest
+    @Tag("slow")
     @ValueSource(
             longs = {
                 363, // A member is elected while it restores a snapshot in which another member has a new disk.

@@ -20,6 +20,7 @@ class SleepTest {
     private final StringWriter out = new StringWriter();
 
     @Test
+    @Tag("slow")
     void aSeedIsCleanAndGivesTheSameRunWhetherItIsToldOrNot() {
         List<String> story = new ArrayList<>();
         HostRun.Result told = SleepRun.run(1, story::add);

@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TablesSimulationTest {
     /** In seed 2820, which has a database, a stop closes the session of a batch that is about to be sent. */
     @ParameterizedTest
+    @Tag("slow")
     @ValueSource(longs = {1, 2, 2_820})
     void aSeedIsCleanAndGivesTheSameRunWhetherItIsToldOrNot(long seed) {
         HostRun.Result told = TablesRun.run(seed, _ -> {});

@@ -15,6 +15,7 @@ class TraceTest {
     private final StringWriter err = new StringWriter();
 
     @Test
+    @Tag("slow")
     void eachStepOfAScriptIsAnEvent(@TempDir Path folder) throws Exception {
         Path script = folder.resolve("campaign.txt");
         Files.writeString(script, """

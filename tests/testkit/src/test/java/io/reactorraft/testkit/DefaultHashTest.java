@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.Random;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Values that only change places leave the same bytes in a snapshot, so it takes the codec's hash to find these mistakes. */
@@ -88,6 +89,7 @@ class DefaultHashTest {
     }
 
     @Test
+    @Tag("slow")
     void aCorrectStateMachinePasses() {
         cluster(() -> correct(1, 0)).check(1, 3);
     }
@@ -112,6 +114,7 @@ class DefaultHashTest {
     }
 
     @Test
+    @Tag("slow")
     void anUpgradeComparesOnlyHashesOfOneShape() {
         upgradeTo(() -> correct(2, 5));
 

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Flux;
@@ -70,6 +71,7 @@ class DocumentedCommitsTest {
     }
 
     @Test
+    @Tag("slow")
     void theViewOutlastsAGapAndATimeWithoutALeader() throws Exception {
         String follower = aFollower();
         List<Long> totals = new ArrayList<>();
@@ -117,6 +119,7 @@ class DocumentedCommitsTest {
     }
 
     @Test
+    @Tag("slow")
     void theProjectionSendsEachCommandOnceThroughFailuresAndTheWholeStateAfterAGap() throws Exception {
         Target target = new Target();
         for (String id : cluster.members()) {

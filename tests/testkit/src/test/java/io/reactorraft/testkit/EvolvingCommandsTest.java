@@ -107,6 +107,7 @@ class EvolvingCommandsTest {
 
     /** The last commands of a seed come when all members run, so the first new command among them takes effect. */
     @Test
+    @Tag("slow")
     void theVersionMayRiseAtTheEndOfASeed() {
         AtomicInteger drawn = new AtomicInteger();
         SimulatedCluster<String, String> cluster = SimulatedCluster.of(Versioned::new);

@@ -17,6 +17,7 @@ import io.reactorraft.testkit.internal.history.KeyValueAnswer;
 import io.reactorraft.testkit.internal.history.KeyValueCall;
 import io.reactorraft.testkit.internal.history.KeyValueModel;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class LinearizabilityCheckerTest {
@@ -194,6 +195,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
+    @Tag("slow")
     void manyEqualOpenWritesCostNoMoreThanOne() {
         for (int client = 0; client < 200; client++) {
             history.invoke(client, put("k", "same"));

@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The search against two others that cannot be wrong: a real object, and all orders one by one. */
@@ -33,6 +34,7 @@ class OrderSearchTest {
     }
 
     @Test
+    @Tag("slow")
     void aLongHistoryWithHundredsOfOpenOperationsIsAffordable() {
         List<Operation<KeyValueCall, KeyValueAnswer>> history = historyOfARealObject(new Random(7), 30_000, 8);
         OrderSearch<Slot, KeyValueCall, KeyValueAnswer> search = new OrderSearch<>(MODEL, history, LIMIT);

@@ -9,6 +9,7 @@ import io.reactorraft.machine.PureMachine;
 import io.reactorraft.machine.Step;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node only rejects the command that meets a bug of the function. A simulation must fail, and name that bug. */
@@ -29,6 +30,7 @@ class PureMachineMistakesTest {
     }
 
     @Test
+    @Tag("slow")
     void aRejectionIsNoMistake() {
         assertThatCode(() -> check((state, command) -> {
                     if (command == 0) {

@@ -137,6 +137,7 @@ class StateMachineMistakesTest {
     }
 
     @Test
+    @Tag("slow")
     void aSoundStateMachinePasses() {
         SimulatedCluster.of(Counter::new)
                 .commands(random -> random.nextLong(1, 10))

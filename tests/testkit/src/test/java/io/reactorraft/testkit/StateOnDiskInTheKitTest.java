@@ -33,6 +33,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Flux;
@@ -130,6 +131,7 @@ class StateOnDiskInTheKitTest {
     }
 
     @Test
+    @Tag("slow")
     void aStoreSurvivesEveryFault() {
         cluster().check(1, 2);
 
@@ -137,6 +139,7 @@ class StateOnDiskInTheKitTest {
     }
 
     @Test
+    @Tag("slow")
     void aStoreIsCopiedAndLostWithItsDisk() {
         cluster().changingMembers().check(1, 1);
     }
@@ -147,6 +150,7 @@ class StateOnDiskInTheKitTest {
     }
 
     @Test
+    @Tag("slow")
     void aStoreThatCommitsByItselfIsNamed() {
         SimulatedCluster<Long, Long> eager = SimulatedCluster.<Long, Long>of(() -> new FileCounter() {
                     @Override

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import reactor.core.publisher.Mono;
 
 class TestGroupTest {
@@ -16,6 +17,7 @@ class TestGroupTest {
 
     /** Steps are repeated at once, as if the machine were very slow. None of them may depose the leader later. */
     @RepeatedTest(30)
+    @Tag("slow")
     void aLeaderStaysThoughStepsWereRepeated() {
         TestGroup group = new TestGroup(1);
         List<RaftNode<Void, Void>> nodes = TestGroup.ids().stream()

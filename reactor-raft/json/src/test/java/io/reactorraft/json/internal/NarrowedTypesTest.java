@@ -30,6 +30,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pcollections.PSet;
 import tools.jackson.databind.type.TypeFactory;
@@ -68,6 +69,7 @@ class NarrowedTypesTest {
 
     /** A type that reads the JSON of another must give that value back, or its own JSON must be refused in turn. */
     @Test
+    @Tag("slow")
     void noChangeBetweenNumbersOrBetweenTimesLosesData() {
         List<String> losses = new ArrayList<>();
         int read = 0;

@@ -22,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
 import reactor.test.StepVerifier;
@@ -38,6 +39,7 @@ class FrameConnectionTest {
     }
 
     @Test
+    @Tag("slow")
     void carriesFramesOfAllSizesInTheirOrderFromEachThread() throws InterruptedException {
         int threads = 4;
         int each = 2_000;

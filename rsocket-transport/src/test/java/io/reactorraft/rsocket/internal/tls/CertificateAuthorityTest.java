@@ -19,6 +19,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -81,6 +82,7 @@ class CertificateAuthorityTest {
 
     /** Others make the id of their key in other ways, or none, and have other keys. */
     @ParameterizedTest
+    @Tag("slow")
     @CsvSource({"rsa:2048, hash", "rsa:2048, none", "ec, 0102030405060708091011121314151617181920", "ec, hash"})
     void opensslAcceptsWhatAnAuthorityOfItsOwnIssues(String key, String id) throws Exception {
         Path config = Files.writeString(

@@ -6,9 +6,11 @@ import io.netty.handler.ssl.SslContext;
 import io.reactorraft.rsocket.internal.tls.Reloaded;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class RenewedFilesTest {
 
     @Test

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -63,6 +64,7 @@ class MistypedTextTest {
     }
 
     @ParameterizedTest
+    @Tag("slow")
     @MethodSource("settings")
     void everySettingIsRefusedAsAFlagAsAVariableAndInAFile(String name) throws IOException {
         boolean isAddress = name.matches(".*-(listen|advertise)|join");
@@ -131,6 +133,7 @@ class MistypedTextTest {
 
     /** The word with the percent sign is mistyped. No command gets as far as to ask a member. */
     @ParameterizedTest
+    @Tag("slow")
     @ValueSource(
             strings = {
                 "check-config --config %DIR/f",

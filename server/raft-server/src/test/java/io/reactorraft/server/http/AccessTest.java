@@ -113,6 +113,7 @@ class AccessTest {
     }
 
     @Test
+    @Tag("slow")
     void aStreamEndsOnceItsTokenIsRemovedAndOthersGoOn() throws IOException {
         AtomicBoolean ended = new AtomicBoolean();
         Disposable other = stream("writes").doFinally(end -> ended.set(true)).subscribe();

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class BackupRouteTest {
@@ -29,6 +30,7 @@ class BackupRouteTest {
     private final HttpClient client = HttpClient.newHttpClient();
 
     @Test
+    @Tag("slow")
     void theStreamIsTheStoreAndSoManyAreReadAtATime() throws Exception {
         try (HttpFixture http = new HttpFixture(Duration.ofMinutes(1), HttpSettings.Limits.DEFAULTS).running()) {
             fill(http.store);
@@ -74,6 +76,7 @@ class BackupRouteTest {
     }
 
     @Test
+    @Tag("slow")
     void clientsThatDoNotReadLoseTheirPlaces() throws Exception {
         try (HttpFixture http = new HttpFixture(Duration.ofSeconds(2), HttpSettings.Limits.DEFAULTS).running()) {
             fill(http.store);

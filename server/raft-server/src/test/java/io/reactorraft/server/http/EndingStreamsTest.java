@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.Disposable;
 import reactor.core.publisher.Sinks;
 import reactor.test.StepVerifier;
 
 /** A server stops while its clients leave: nothing of that may reach whoever stops it. */
+@Tag("slow")
 class EndingStreamsTest {
 
     @Test

@@ -31,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
@@ -51,6 +52,7 @@ class OpenApiAnswersTest {
     }
 
     @Test
+    @Tag("slow")
     void everyOperationSucceedsAsDocumented() {
         long session = openSessions();
         useNames("/v1/leaderships", session, 1);
@@ -259,6 +261,7 @@ class OpenApiAnswersTest {
     }
 
     @Test
+    @Tag("slow")
     void everyOperationRefusesAsDocumented() {
         try (HttpFixture starting = new HttpFixture()) {
             for (Operation operation : contract.operations()) {
@@ -278,6 +281,7 @@ class OpenApiAnswersTest {
     }
 
     @Test
+    @Tag("slow")
     void theDocumentSaysWhoNeedsATokenAndEveryKnownCallerMayReadIt(@TempDir Path directory) throws IOException {
         Path tokens = Files.writeString(directory.resolve("tokens"), "reads read\nnarrow write:orders/ orders\n");
         try (HttpFixture guarded = new HttpFixture(new SecurityFiles(null, null, tokens, Set.of())).running()) {

@@ -20,6 +20,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +41,7 @@ class OpenApiDocumentTest {
     }
 
     @Test
+    @Tag("slow")
     void aStockParserFindsNoFault() {
         assertThat(faults(document)).isEmpty();
         assertThat(faults(without("/info", "title"))).singleElement().asString().contains("title");

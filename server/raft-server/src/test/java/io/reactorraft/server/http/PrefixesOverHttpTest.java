@@ -14,6 +14,7 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Flux;
@@ -141,6 +142,7 @@ class PrefixesOverHttpTest {
     }
 
     @Test
+    @Tag("slow")
     void everyRouteKeepsToThePrefixes() {
         String before = teams.stateOfOthers();
         assertThat(before).contains(TwoTeams.SECRETS);

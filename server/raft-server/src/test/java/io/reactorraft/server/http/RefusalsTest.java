@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import reactor.core.publisher.Flux;
@@ -274,6 +275,7 @@ class RefusalsTest {
     }
 
     @ParameterizedTest
+    @Tag("slow")
     @MethodSource("refusals")
     void aWrongRequestIsRefusedWithItsProblemAndChangesNothing(Refusal expected) {
         try (HttpFixture http = new HttpFixture().running()) {

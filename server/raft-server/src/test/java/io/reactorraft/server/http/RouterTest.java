@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -322,6 +323,7 @@ class RouterTest {
     }
 
     @Test
+    @Tag("slow")
     void farTooManyConnectionsAreClosedAtOnce() throws IOException {
         List<Socket> sockets = new ArrayList<>();
         try (HttpFixture small = new HttpFixture(1).running()) {

@@ -172,6 +172,7 @@ class WatchRouteTest {
     }
 
     @Test
+    @Tag("slow")
     void aLargeEventArrivesWholeAlthoughItIsSentInSlices() {
         try (HttpFixture http = new HttpFixture().running()) {
             String large = "0123456".repeat(100_000);

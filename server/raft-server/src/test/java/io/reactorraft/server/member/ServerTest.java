@@ -121,6 +121,7 @@ class ServerTest {
     }
 
     @Test
+    @Tag("slow")
     void endlessStreamsDoNotHoldUpAStop() {
         Server server = server(new HostPort("127.0.0.1", 0), null);
         HostPort address = requireNonNull(server.start().block(SOON)).http();

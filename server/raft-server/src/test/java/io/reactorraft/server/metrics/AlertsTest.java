@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
@@ -19,6 +20,7 @@ class AlertsTest {
     private static final Path BACKUP_CASES = CASES.resolveSibling("backup-alerts-test.yaml");
 
     @Test
+    @Tag("slow")
     void everyAlertFiresWhereAllIsWrongAndNoneWhereAllIsWell() {
         assumeTrue(Tools.has("promtool"), "Prometheus is not installed");
         Tools.Result result = Tools.run("promtool", "test", "rules", CASES.toString(), BACKUP_CASES.toString());

@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -137,6 +138,7 @@ class PrefixesOverRSocketTest {
     }
 
     @Test
+    @Tag("slow")
     void everyRouteKeepsToThePrefixes() throws IOException {
         String before = teams.stateOfOthers();
         long session = Result.parseFrom(
@@ -173,6 +175,7 @@ class PrefixesOverRSocketTest {
     }
 
     @ParameterizedTest
+    @Tag("slow")
     @ValueSource(strings = {"watch {'prefix':'config/'}", "coordination.follow holder {name:'config/a'}"})
     void aStreamEndsOnceItsPrefixIsTakenAway(String request) throws IOException {
         String[] words = request.split(" ", 2);

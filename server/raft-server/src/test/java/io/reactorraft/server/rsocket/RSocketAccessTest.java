@@ -119,6 +119,7 @@ class RSocketAccessTest {
     }
 
     @Test
+    @Tag("slow")
     void aStreamEndsOnceItsTokenIsRemoved() throws Exception {
         Payload watch = DefaultPayload.create(Unpooled.EMPTY_BUFFER, metadata("watch", null));
         StepVerifier.create(connect("reads", null).requestStream(watch).doOnNext(Payload::release))
@@ -138,6 +139,7 @@ class RSocketAccessTest {
     }
 
     @Test
+    @Tag("slow")
     void aCertificateReplacesATokenAndPlainTextIsRefused() throws Exception {
         assertThat(ask(connect(null, ours.issue("alice")), "kv.put", PUT, null)).contains("\"revision\":1");
         assertThat(ask(connect(null, ours.issue("bob")), "status", "", null)).contains("unauthenticated");

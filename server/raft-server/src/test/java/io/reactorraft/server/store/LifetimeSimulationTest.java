@@ -51,11 +51,13 @@ class LifetimeSimulationTest {
 
     /** The first leader's clock is a day behind, and a key with a time to live comes before the leader's second survey of the clocks. */
     @Test
+    @Tag("slow")
     void theFirstKeyOfANewGroupGoesByTheClocksOfTheMajority() {
         run(138, 1);
     }
 
     @Test
+    @Tag("slow")
     void aSeedGivesTheSameRunEachTime() {
         LifetimeSeed first = new LifetimeSeed(3);
         LifetimeSeed second = new LifetimeSeed(3);

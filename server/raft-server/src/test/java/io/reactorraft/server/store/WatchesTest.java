@@ -18,6 +18,7 @@ import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -151,6 +152,7 @@ class WatchesTest {
     }
 
     @Test
+    @Tag("slow")
     void aQuietWatchCanResumeFromItsBookmarkWhileTheHistoryTurnsOverInFiveSeconds() {
         Client client = new Client("quiet").watch(0).ask(Long.MAX_VALUE);
         for (int second = 0; second < 12; second++) {
@@ -178,6 +180,7 @@ class WatchesTest {
     }
 
     @Test
+    @Tag("slow")
     void aTransactionOfSeveralBatchesReachesAWatcherWithDemand() {
         Client client = new Client("a").watch(0).ask(Long.MAX_VALUE);
         state.fill("a".repeat(500), 1_000, UnaryOperator.identity());
@@ -200,6 +203,7 @@ class WatchesTest {
     }
 
     @Test
+    @Tag("slow")
     void aMassExpiryThatIsLargerThanTheHistoryArrivesWhole() {
         for (int n = 0; n < 60; n++) {
             state.fill(n + "/", 1_000, put -> put.setTtlMillis(1_000));
@@ -404,6 +408,7 @@ class WatchesTest {
 
     /** Clients of every pace come, ask, go and come back where they were, while the store moves and snapshots land. */
     @ParameterizedTest
+    @Tag("slow")
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
     void nothingIsMissedAndNothingIsToldTwice(long seed) {
         RandomGenerator random = new SplittableRandom(seed);

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 
@@ -63,6 +64,7 @@ class WritersTest {
     }
 
     @Test
+    @Tag("slow")
     void aWriterThatSettlesLeavesOneResultHoweverMuchItWrites() {
         Writers writers = new Writers();
         writers.open(7);

@@ -27,6 +27,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pcollections.PMap;
 import org.pcollections.TreePMap;
@@ -257,6 +258,7 @@ class BeanStylesTest {
     record Documents(Map<String, JsonNode> byName) {}
 
     @Test
+    @Tag("slow")
     void aTreeKeepsItsHashAlsoWithASubclassOfTheMapper() {
         var codec = (ExactCodec<Documents>) new Jackson3Codecs(new JsonMapper() {}).of(Documents.class);
         Documents documents = new Documents(Map.of("a", LongNode.valueOf(5)));

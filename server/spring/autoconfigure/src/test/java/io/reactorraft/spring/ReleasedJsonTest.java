@@ -65,6 +65,7 @@ class ReleasedJsonTest {
 
     /** Release 0.8 had PCollections 5. */
     @ParameterizedTest
+    @Tag("slow")
     @ValueSource(strings = {"08333870/jackson-2-values", "08333870/jackson-3-values"})
     void bytesShapesAndHashesAreThoseOfTheRelease(String recording) throws IOException {
         assertThat(RecordedValues.of(new Jackson3Codecs()).lines()).containsExactlyElementsOf(lines(recording));

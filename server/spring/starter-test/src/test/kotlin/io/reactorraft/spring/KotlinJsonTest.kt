@@ -7,9 +7,11 @@ import io.reactorraft.codec.LossyValueException
 import io.reactorraft.machine.Step
 import org.assertj.core.api.Assertions.assertThat
 import org.assertj.core.api.Assertions.assertThatExceptionOfType
+import org.junit.jupiter.api.Tag
 import org.junit.jupiter.api.Test
 
 /** Kotlin's classes come back from JSON exactly, or are refused. */
+@Tag("slow")
 class KotlinJsonTest {
     sealed interface Order
 

@@ -17,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -195,6 +196,7 @@ class BootstrapFromBackupTest {
     }
 
     @ParameterizedTest
+    @Tag("slow")
     @ValueSource(strings = {"n1", "n2", "n3"})
     void aFounderThatIsKilledDuringTheBootstrapComesBack(String victim) {
         for (int millis = 1; millis < 260; millis += 23) {

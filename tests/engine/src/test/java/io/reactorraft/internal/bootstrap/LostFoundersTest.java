@@ -15,6 +15,7 @@ import io.reactorraft.spi.StartRefusedException.Kind;
 import io.reactorraft.spi.Transport.Refusal;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -198,6 +199,7 @@ class LostFoundersTest {
 
     /** Their logs have the same terms at the same indexes, and would be taken for one. */
     @Test
+    @Tag("slow")
     void aSoleFounderThatBeganAnewIsNotMergedWithTheGroupThatItLeft() {
         VirtualCluster cluster = new VirtualCluster(81, 1).started();
         cluster.join("n2", "host1:7000");

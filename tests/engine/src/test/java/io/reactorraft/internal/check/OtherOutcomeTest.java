@@ -311,6 +311,7 @@ class OtherOutcomeTest {
     }
 
     @Test
+    @Tag("slow")
     void aBusyGroupWritesOneCheckASecondAndAnIdleGroupWritesNothing() {
         group.startAll(() -> new Box(4));
         long before = group.lastIndex();
@@ -349,6 +350,7 @@ class OtherOutcomeTest {
     }
 
     @Test
+    @Tag("slow")
     void aMemberThatHaltedBeforeItWasReadyServesStreamsOnceASnapshotHasFreedIt() {
         group.cluster.config(RaftConfig.defaults().withKeepEntries(0));
         group.startAll(() -> new Box(4));

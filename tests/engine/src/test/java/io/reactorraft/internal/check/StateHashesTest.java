@@ -4,6 +4,7 @@ import static io.reactorraft.Alarm.Kind.STATE_DIFFERS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class StateHashesTest {
@@ -48,6 +49,7 @@ class StateHashesTest {
     }
 
     @Test
+    @Tag("slow")
     void aReplayHashesOnlyAtItsBeginningAndNearItsEnd() {
         group.startAll(Box.Hashed::new);
         for (int minute = 0; minute < 12; minute++) {

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -82,6 +83,7 @@ public class ErrorWatchTest {
     }
 
     @ParameterizedTest
+    @Tag("slow")
     @MethodSource("everyStep")
     void anErrorOfAServiceEndsTheNode(String step, Way way) {
         RaftNode<String, String> node = new RealNode<>(
@@ -161,6 +163,7 @@ public class ErrorWatchTest {
     }
 
     @Test
+    @Tag("slow")
     void withoutALoggingFrameworkTheEndIsSaidOnTheConsole() throws Exception {
         String classPath = Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
                 .filter(each -> !each.contains("logback"))

@@ -11,6 +11,7 @@ import io.reactorraft.testkit.internal.memory.InMemoryGroupStore;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -105,6 +106,7 @@ class HaltedStateTest {
     }
 
     @ParameterizedTest
+    @Tag("slow")
     @ValueSource(ints = {1, 2, 3})
     void aRolloutReplacesInstancesThatHaveAllHalted(int count) {
         List<Pod> old = pods.bootstrap(count);
@@ -127,6 +129,7 @@ class HaltedStateTest {
     }
 
     @ParameterizedTest
+    @Tag("slow")
     @CsvSource({
         "2,true,true",
         "2,true,false",

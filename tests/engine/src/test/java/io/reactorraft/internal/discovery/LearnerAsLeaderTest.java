@@ -7,6 +7,7 @@ import io.reactorraft.RaftException;
 import io.reactorraft.internal.discovery.Deployment.Pod;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,6 +20,7 @@ class LearnerAsLeaderTest {
     private final Deployment deployment = new Deployment();
 
     @ParameterizedTest
+    @Tag("slow")
     @CsvSource({"2, 5, 1", "4, 5, 3", "6, 5, 5", "6, 3, 3"})
     void theLearnerLeadsAndTheGroupEndsWithAsManyVotersAsBefore(int members, int maxVoters, int voters) {
         deployment.maxVoters = maxVoters;

@@ -6,12 +6,14 @@ import io.reactorraft.internal.discovery.Deployment.Pod;
 import io.reactorraft.testkit.internal.memory.InMemoryGroupStore;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Mono;
 
 /** A priority in a group that manages itself. */
+@Tag("slow")
 class PriorityWithDiscoveryTest {
     private final Deployment pods = new Deployment();
 

@@ -14,6 +14,7 @@ import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -121,6 +122,7 @@ class RecordAgeTest {
     }
 
     @Test
+    @Tag("slow")
     void aTakeoverWithoutAClockSucceedsDespiteRareReadErrors() {
         store.clock = Mono.empty();
         Pod dead = pods.bootstrap(1).get(0);

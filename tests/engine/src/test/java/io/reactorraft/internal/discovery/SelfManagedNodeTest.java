@@ -17,6 +17,7 @@ import io.reactorraft.spi.Metric;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
@@ -186,6 +187,7 @@ class SelfManagedNodeTest {
     }
 
     @Test
+    @Tag("slow")
     void aNodeSavesNothingIfItHasMissedAGroupThatCarriedItsStateOn() {
         assertThat(savedAfterMissing(FirstSnapshot.MAX_SOURCES - 1)).isEmpty();
         assertThat(savedAfterMissing(FirstSnapshot.MAX_SOURCES)).hasSize(1);
@@ -231,6 +233,7 @@ class SelfManagedNodeTest {
     }
 
     @Test
+    @Tag("slow")
     void aNodeNamesOnlyTheLatestSavedStates() {
         Pod first = pods.bootstrap(1).get(0);
         pods.await(first.node.propose("of the older"));

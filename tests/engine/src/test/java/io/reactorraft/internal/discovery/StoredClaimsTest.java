@@ -25,6 +25,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -128,6 +129,7 @@ class StoredClaimsTest {
 
     /** The limits are 16 pieces, a piece for each 2 KiB, and as many bytes as the base began with. */
     @ParameterizedTest
+    @Tag("slow")
     @CsvSource({"8, 1000, 1000, 17", "100, 1000, 1000, 50", "100, 1000, 51000, 3"})
     void claimsAreWrittenAnewOnceTheirBaseIsFull(int claims, int bytes, int changedBytes, int mostPieces) {
         Pod pod = leaderWith(claims, bytes);

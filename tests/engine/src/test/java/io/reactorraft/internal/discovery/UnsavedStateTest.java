@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -95,6 +96,7 @@ class UnsavedStateTest {
     }
 
     @ParameterizedTest
+    @Tag("slow")
     @ValueSource(ints = {1, 3})
     void aRolloutOfAReleaseThatCanSaveTheStateLosesNothing(int count) {
         List<Pod> all = new ArrayList<>(spoiled(count));
@@ -110,6 +112,7 @@ class UnsavedStateTest {
     }
 
     @ParameterizedTest
+    @Tag("slow")
     @ValueSource(ints = {1, 2})
     void survivorsThatCannotSaveTheirStateWaitForAReleaseThatCan(int survivors) {
         pods.maxVoters = 5;

@@ -12,6 +12,7 @@ import io.reactorraft.VirtualCluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -94,6 +95,7 @@ class FullDiskTest {
     }
 
     @Test
+    @Tag("slow")
     void aPreferredMemberThatCannotCommitGetsTheLeadershipBackLessAndLessOften() {
         VirtualCluster cluster = ledByN1WhileN3IsFull(77);
         cluster.network.askPeers();
@@ -181,6 +183,7 @@ class FullDiskTest {
 
     /** Only applied entries can be compacted, which may be the only way to make room for the others. */
     @ParameterizedTest
+    @Tag("slow")
     @CsvSource({"false, false", "true, false", "true, true"})
     void refusedEntriesAreAppliedAsFarAsTheDiskTakesThem(boolean changesLeader, boolean restarts) {
         VirtualCluster cluster = new VirtualCluster(95, 3).started();

@@ -11,6 +11,7 @@ import io.reactorraft.proto.MessageType;
 import io.reactorraft.spi.StartRefusedException;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Whoever has become a member is one, even where nobody ever answered when it asked to be let in. */
@@ -75,6 +76,7 @@ class LetInWithoutAnAnswerTest {
     }
 
     @Test
+    @Tag("slow")
     void aNodeThatIsLetInWaitsForALeaderHoweverLongThereIsNone() {
         VirtualCluster cluster = new VirtualCluster(13, 3).started();
         Told<Ending> ended = Told.of(ledWithoutALog(cluster).closed());

@@ -18,6 +18,7 @@ import io.reactorraft.proto.MessageType;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -57,6 +58,7 @@ class MembershipOfNodesTest {
     }
 
     @ParameterizedTest
+    @Tag("slow")
     @ValueSource(longs = {11, 12, 13})
     void allThreeAreReplacedInOneTargetWhileWritesGoOn(long seed) {
         VirtualCluster cluster = new VirtualCluster(seed, 3).started();

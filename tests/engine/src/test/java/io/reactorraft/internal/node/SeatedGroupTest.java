@@ -16,6 +16,7 @@ import io.reactorraft.replicated.Roster;
 import io.reactorraft.spi.Transport.Refusal;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Who is a member of a self-managing group, and who votes, while instances come, fail and go. */
@@ -46,6 +47,7 @@ class SeatedGroupTest {
     }
 
     @Test
+    @Tag("slow")
     void aSilentVoterChangesPlacesAndIsRemovedAfterFiveMinutes() {
         SeatedNodes group = new SeatedNodes(4);
         group.list();
@@ -165,6 +167,7 @@ class SeatedGroupTest {
     }
 
     @Test
+    @Tag("slow")
     void nothingGrowsWithReplacedInstancesAndAForgottenMemberIsToldOfItsRemoval() {
         SeatedNodes group = new SeatedNodes(4);
         Instance oldest = group.leader();

@@ -12,6 +12,7 @@ import io.reactorraft.VirtualCluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -21,6 +22,7 @@ class DivergentLogAlarmTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
 
     @ParameterizedTest
+    @Tag("slow")
     @ValueSource(longs = {1, 2, 3, 4})
     void aMemberThatStillHasTheLostWritesIsQuarantinedAndBothSidesReportIt(long seed) {
         VirtualCluster cluster = new VirtualCluster(seed, 3).started();
@@ -50,6 +52,7 @@ class DivergentLogAlarmTest {
 
     /** The operator decides for its history: the others get back what they had before they went their own way. */
     @ParameterizedTest
+    @Tag("slow")
     @ValueSource(longs = {1, 2, 3, 4})
     void aNodeThatStartedApartIsReadyOnceItsHistoryIsTheGroups(long seed) {
         VirtualCluster cluster = new VirtualCluster(seed, 3).started();
@@ -73,6 +76,7 @@ class DivergentLogAlarmTest {
 
     /** A clone of n3 took part while its original was off. The original comes back, and does not know what the clone acknowledged. */
     @ParameterizedTest
+    @Tag("slow")
     @ValueSource(longs = {1, 2, 3, 4})
     void aCloneThatTookPartLeavesTwoHistoriesToo(long seed) {
         VirtualCluster cluster = new VirtualCluster(seed, 3).started();
@@ -97,6 +101,7 @@ class DivergentLogAlarmTest {
 
     /** The two histories have the same terms, of two leaders each. */
     @ParameterizedTest
+    @Tag("slow")
     @ValueSource(longs = {1, 2, 3, 4, 5, 6})
     void historiesOfTheSameTermsAreToldApart(long seed) {
         VirtualCluster cluster = new VirtualCluster(seed, 3).started();

@@ -12,6 +12,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.reactivestreams.Subscription;
 import reactor.core.publisher.BaseSubscriber;
@@ -35,6 +36,7 @@ class CommandStreamStressTest {
     }
 
     @Test
+    @Tag("slow")
     void manyStreamsAtOnceKeepTheirOrderAndLoseNothing() {
         StepVerifier.create(real.node.start().then(real.node.ready()))
                 .expectComplete()

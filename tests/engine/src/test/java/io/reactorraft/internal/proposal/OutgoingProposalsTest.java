@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -57,6 +58,7 @@ class OutgoingProposalsTest {
     }
 
     @Test
+    @Tag("slow")
     void theBudgetOfProposalsBoundsWhatWaits() {
         cluster.network.stalls.fill(address);
         int budget = VirtualCluster.CONFIG.maxPendingProposals();

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Clocks that are wrong for a while, and what the log makes of them. */
@@ -108,6 +109,7 @@ class TimeOfTheLogTest {
     }
 
     @Test
+    @Tag("slow")
     void theTimeIsSetBackAlikeOnAllMembersThoughOneWasAway() {
         VirtualCluster cluster = started(174, 3);
 

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -40,6 +41,7 @@ class LeaseReadTest {
     }
 
     @ParameterizedTest
+    @Tag("slow")
     @ValueSource(longs = {112, 113, 114, 115, 116, 117})
     void aLeaderThatIsCutOffAnswersNothingOlderThanWhatTheNextOneAcknowledged(long seed) {
         VirtualCluster cluster = leased(seed, 3);
@@ -71,6 +73,7 @@ class LeaseReadTest {
     }
 
     @ParameterizedTest
+    @Tag("slow")
     @ValueSource(longs = {121, 122, 123, 124})
     void handingOverEndsTheLeaseBeforeTheNextLeaderCanBeElected(long seed) {
         VirtualCluster cluster = leased(seed, 3);

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -23,6 +24,7 @@ class ManyReadsTest {
     private static final int MOST = RaftConfig.defaults().maxPendingReads();
 
     @ParameterizedTest
+    @Tag("slow")
     @ValueSource(booleans = {true, false})
     void allThatFitAreAnsweredOneMoreIsRefusedAndThenThereIsRoomAgain(boolean onLeader) {
         assertThat(MOST).isEqualTo(100_000);
@@ -102,6 +104,7 @@ class ManyReadsTest {
 
     /** Compares the work of this thread, which runs all nodes. Quadratic work would take a hundred times as much. */
     @Test
+    @Tag("slow")
     void readsThatWaitForAPositionCostLinearWork() {
         VirtualCluster cluster = new VirtualCluster(141, 1).started();
         cpuNanosOfWaitingReads(cluster, 9_000); // loads the classes

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -67,6 +68,7 @@ class SnapshotsOfNodesTest {
 
     /** On each member, and though one is being taken that was captured before the write. */
     @ParameterizedTest
+    @Tag("slow")
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
     void aSnapshotHoldsTheWriteThatWasAcknowledgedJustBefore(long seed) {
         VirtualCluster cluster = new VirtualCluster(seed, 3).started();

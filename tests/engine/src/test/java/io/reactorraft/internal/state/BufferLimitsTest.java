@@ -16,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Flux;
@@ -51,6 +52,7 @@ class BufferLimitsTest {
     }
 
     @Test
+    @Tag("slow")
     void aLargeBufferIsSavedInASnapshotAndFoundsAGroupFromABackup() {
         int bytes = SnapshotStore.MAX_BUFFER_BYTES / 2;
         RaftNode<String, Long> node = withBufferOf(bytes);
@@ -73,6 +75,7 @@ class BufferLimitsTest {
     }
 
     @Test
+    @Tag("slow")
     void aSnapshotOrBackupThatCouldNotBeReadIsNotWritten() {
         RaftNode<String, Long> node = withBufferOf(SnapshotStore.MAX_BUFFER_BYTES + 1);
         Path file = root.resolve("backup.zip");

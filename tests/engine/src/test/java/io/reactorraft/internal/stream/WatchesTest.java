@@ -16,6 +16,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 
@@ -58,6 +59,7 @@ class WatchesTest {
     }
 
     @Test
+    @Tag("slow")
     void aWatchThatWasCutOffContinuesAfterASnapshot() {
         Received<String> watch = watch(() -> text(follower));
         cluster.network.isolate(follower);
@@ -97,6 +99,7 @@ class WatchesTest {
     }
 
     @Test
+    @Tag("slow")
     void aChangeWithoutACommandIsSeen() {
         Journal journal = cluster.machine(follower);
         Received<Integer> watch = watch(journal.setBackTo::size);
@@ -112,6 +115,7 @@ class WatchesTest {
     }
 
     @Test
+    @Tag("slow")
     void aCrowdSkipsValuesAndArrivesAtTheLast() {
         List<Received<Integer>> crowd = IntStream.range(0, 4 * Watches.MAX_PER_READ + 1)
                 .mapToObj(each -> cluster.node(leader)
@@ -219,6 +223,7 @@ class WatchesTest {
     }
 
     @Test
+    @Tag("slow")
     void tooManyWatchesAreRefused() {
         Flux<String> stream = cluster.node(follower).watch(() -> "value");
         List<Received<String>> open = IntStream.range(0, Watches.MAX_OPEN)

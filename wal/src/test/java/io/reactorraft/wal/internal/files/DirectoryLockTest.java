@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +24,7 @@ class DirectoryLockTest {
     Path directory;
 
     @Test
+    @Tag("slow")
     void aDirectoryThatALiveProcessHasIsRefused() throws Exception {
         ChronicleLogStore store = Logs.open(directory);
 
@@ -35,6 +37,7 @@ class DirectoryLockTest {
 
     /** Containers have process ids of their own, where the number that the file names may be anybody's. */
     @Test
+    @Tag("slow")
     void aProcessOfAnotherContainerIsRefusedToo() throws Exception {
         String[] container = {"unshare", "--pid", "--fork", "--uts"};
         assumeTrue(ends(0, "unshare", "--pid", "--fork", "--uts", "true"), "needs the right to make namespaces");
@@ -46,6 +49,7 @@ class DirectoryLockTest {
 
     /** Developer tools load an application's classes anew, and collect the loader before. */
     @Test
+    @Tag("slow")
     void aSecondClassLoaderIsRefusedAndTakesNoLockWithIt() throws Exception {
         ChronicleLogStore store = Logs.open(directory);
         try (URLClassLoader loader = OpenInOwnLoader.loader()) {

@@ -12,6 +12,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
 import reactor.test.StepVerifier;
@@ -70,6 +71,7 @@ class StoreThreadTest {
     }
 
     @Test
+    @Tag("slow")
     void aTaskThatMeetsTheEndRunsOrIsRefused() throws InterruptedException {
         for (int race = 0; race < RACES; race++) {
             StoreThread racing = new StoreThread("store", () -> {});

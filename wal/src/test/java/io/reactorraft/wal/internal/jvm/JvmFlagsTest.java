@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,11 +29,13 @@ class JvmFlagsTest {
     }
 
     @Test
+    @Tag("slow")
     void aLoaderOfItsOwnOpensALogWithoutFlags() throws Exception {
         assertThat(new OtherJvm().run(OpenInOwnLoader.class, directory).last()).isEqualTo(OPENED);
     }
 
     @Test
+    @Tag("slow")
     void theFlagsOfEarlierVersionsDoNoHarm() throws Exception {
         List<String> flags = new ArrayList<>();
         for (String flag : JvmFlags.missing(opened -> false, exported -> false, JvmFlags.class.getModule())) {
@@ -57,6 +60,7 @@ class JvmFlagsTest {
     }
 
     @Test
+    @Tag("slow")
     void aJavaWithoutTheModuleThatChronicleNeedsIsRefused() throws Exception {
         assertThat(new OtherJvm("--limit-modules", "java.se")
                         .run(OpenElsewhere.class, directory)
@@ -66,6 +70,7 @@ class JvmFlagsTest {
     }
 
     @Test
+    @Tag("slow")
     void whereTheOperatorForbidsMemoryAccessTheRefusalNamesTheFlag() throws Exception {
 
         assertThat(new OtherJvm("--sun-misc-unsafe-memory-access=deny")
@@ -77,6 +82,7 @@ class JvmFlagsTest {
     }
 
     @Test
+    @Tag("slow")
     void aForbiddenNativeLibraryIsNotNeeded() throws Exception {
 
         assertThat(new OtherJvm("--illegal-native-access=deny")
@@ -86,6 +92,7 @@ class JvmFlagsTest {
     }
 
     @Test
+    @Tag("slow")
     void anApplicationsPropertiesFileIsLoadedOnlyIfTheUserNamesIt() throws Exception {
         Path file = Files.writeString(directory.resolve("system.properties"), "shop.password=secret");
         String[] inDirectory = {"sh", "-c", "cd \"$0\" && exec \"$@\"", directory.toString()};

@@ -9,6 +9,7 @@ import io.reactorraft.wal.fixtures.OtherJvm;
 import java.nio.file.Path;
 import net.openhft.posix.PosixAPI;
 import net.openhft.posix.internal.PosixAPIHolder;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +32,7 @@ class NativeLibraryTest {
     }
 
     @Test
+    @Tag("slow")
     void aLogIsWrittenWithoutItAndOthersGetTheRealOne() throws Exception {
         String said = new OtherJvm().run(WriteWithoutIt.class, directory).last();
 

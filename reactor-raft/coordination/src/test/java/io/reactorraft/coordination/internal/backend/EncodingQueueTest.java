@@ -6,6 +6,7 @@ import io.reactorraft.RaftException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import reactor.core.publisher.Mono;
@@ -44,6 +45,7 @@ class EncodingQueueTest {
     }
 
     @Test
+    @Tag("slow")
     void onlySoManyWaitAndACancelledWriteIsNotMade() {
         AtomicInteger made = new AtomicInteger();
         Mono<Integer> write = queue.inOrder(Mono.fromSupplier(made::incrementAndGet));

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import reactor.core.publisher.Flux;
@@ -123,6 +124,7 @@ class CostOfJobsTest {
 
     /** Measures from one new base of the claims to the next, so that the dearest write is part of the average. */
     @ParameterizedTest
+    @Tag("slow")
     @CsvSource("500, 120, 100")
     void aRunSendsAtMost8KibWithTheRenewals(int jobs, long millisApart, long runMillis) {
         start(jobs, millisApart, runMillis, Duration.ofSeconds(30));
@@ -145,6 +147,7 @@ class CostOfJobsTest {
     }
 
     @ParameterizedTest
+    @Tag("slow")
     @CsvSource({"5, 60", "500, 20"})
     void anIdleGroupSendsAtMost1KibASecond(int jobs, int seconds) {
         start(jobs, 1_000, 0, Duration.ofDays(2));

@@ -25,6 +25,7 @@ class HandoverSimulationTest {
     }
 
     @Test
+    @Tag("slow")
     void aSeedGivesTheSameRunEachTime() {
         assertThat(new HandoverSeed(3).run()).isNotEmpty().isEqualTo(new HandoverSeed(3).run());
     }

@@ -44,6 +44,7 @@ class JobSimulationTest {
     }
 
     @Test
+    @Tag("slow")
     void aSeedGivesTheSameRunEachTime() {
         assertThat(fingerprint()).isEqualTo(fingerprint());
     }
@@ -86,6 +87,7 @@ class JobSimulationTest {
 
     /** Seeds with planned restarts alone, and a job of every two seconds. */
     @ParameterizedTest
+    @Tag("slow")
     @CsvSource({
         "CLAIMS_BEFORE_IT_HAS_THE_THREAD, whose method was never called",
         "RUNS_BEFORE_IT_IS_READY, is not ready",

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -31,6 +32,7 @@ class JobSpreadTest {
     }
 
     @Test
+    @Tag("slow")
     void aMinuteAfterARolloutThirtyJobsAreSpreadAndThenNoneMoves() {
         start("n1"); // gets all
         world.pass(Duration.ofSeconds(5));

@@ -23,6 +23,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CancellationException;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
@@ -267,6 +268,7 @@ class JobTest {
     }
 
     @Test
+    @Tag("slow")
     void jobsThatComeAMomentBeforeTheirFiringRunItThoughTheirCommandsWait() {
         int jobs = 2 * JobCommands.MAX_IN_FLIGHT;
         world.passUntil(at(0).minusMillis(3));

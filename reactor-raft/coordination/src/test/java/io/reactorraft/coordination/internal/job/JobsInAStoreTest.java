@@ -41,6 +41,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -139,6 +140,7 @@ class JobsInAStoreTest {
 
     /** The claims of 2,000 jobs exceed what the record may hold. */
     @ParameterizedTest
+    @Tag("slow")
     @ValueSource(ints = {1, 2_000})
     void aRunThatACrashBreaksOffIsReportedAndNotRepeated(int jobs) {
         Replica first = new Replica(Duration.ZERO).schedule(jobs, Mono.never());
@@ -193,6 +195,7 @@ class JobsInAStoreTest {
     }
 
     @Test
+    @Tag("slow")
     void aFiringJustAfterTheStoreHasGoneAwayRunsOnItsReturn() {
         Replica replica = new Replica(Duration.ZERO);
         replica.run(Job.of("nightly", Schedule.fixedRate(Duration.ofDays(1), Duration.ofSeconds(63))), Mono.empty());

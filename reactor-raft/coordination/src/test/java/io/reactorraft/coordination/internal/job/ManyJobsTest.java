@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
@@ -25,6 +26,7 @@ import reactor.core.publisher.Flux;
 class ManyJobsTest extends JobCases {
 
     @Test
+    @Tag("slow")
     void jobsBeyondTheLimitAreListedInPagesAndHearOfRequestsALittleLater() {
         List<String> ids = ids(JobChanges.MAX_FOLLOWED + 2);
         JobInstance owner = start("a");

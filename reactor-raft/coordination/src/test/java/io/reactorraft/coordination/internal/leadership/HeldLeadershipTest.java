@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -107,6 +108,7 @@ class HeldLeadershipTest {
     }
 
     @Test
+    @Tag("slow")
     void aHandoverForAPriorityWaitsForAStreamAndHoldsNothingBackMeanwhile() {
         CompletableFuture<Void> endOfStream = stream();
         StepVerifier.withVirtualTime(() -> calls.whenIdle(Mono.fromRunnable(() -> takes(false, false))), () -> time, 1)

@@ -19,10 +19,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
 
 /** Waiting clients share one series of reads, and come and go on different threads. */
+@Tag("slow")
 class WaitersRaceTest {
     /** Some one in 10,000 waits meets the race. */
     private static final int WAITS = 50_000;

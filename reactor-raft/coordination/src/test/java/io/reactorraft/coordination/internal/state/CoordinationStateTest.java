@@ -24,6 +24,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 
@@ -103,6 +104,7 @@ class CoordinationStateTest {
 
     /** Going through all locks takes a thousand times as long. The benchmark {@code coordination} has the exact ratio. */
     @Test
+    @Tag("slow")
     void theEndOfASessionDoesNotGoThroughTheLocksOfOthers() {
         long alone = cpuNanosToEndSessions();
         long other = open("other");
@@ -234,6 +236,7 @@ class CoordinationStateTest {
     }
 
     @Test
+    @Tag("slow")
     void takesSoManyRequests() {
         long one = open("one");
         for (int i = 1; i <= Limits.MAX_REQUESTS; i++) {

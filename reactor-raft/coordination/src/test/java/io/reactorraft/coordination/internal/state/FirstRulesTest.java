@@ -7,9 +7,11 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.reactorraft.coordination.internal.store.Digest;
 import io.reactorraft.coordination.proto.SnapshotPart;
 import java.nio.ByteBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** While version 1 is in force, a replica does exactly what one of commit {@code 5d91a31c} does. */
+@Tag("slow")
 class FirstRulesTest {
     /** What {@link #replay} gives with the classes of that commit. Never change it. */
     private static final long OF_THE_RELEASE = 571033589905273258L;

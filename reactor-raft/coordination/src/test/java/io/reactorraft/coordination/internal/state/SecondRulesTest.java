@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What version 2 of the rules changes, and what it makes of a state that version 1 has left. */
@@ -129,6 +130,7 @@ class SecondRulesTest {
     }
 
     @Test
+    @Tag("slow")
     void heldNamesCountInBytesAgainstAQuota() {
         long session = open();
         int fit = (int) (Limits.MAX_NAME_BYTES / 1_024);
@@ -146,6 +148,7 @@ class SecondRulesTest {
     }
 
     @Test
+    @Tag("slow")
     void versionOneHasNoQuotaForNames() {
         version = 1;
         long session = open();
@@ -205,6 +208,7 @@ class SecondRulesTest {
     }
 
     @Test
+    @Tag("slow")
     void aReplicaThatLoadsSnapshotsAgreesWithOneThatAppliesEverything() {
         RandomLog log = new RandomLog(2);
         CoordinationState loading = new CoordinationState();

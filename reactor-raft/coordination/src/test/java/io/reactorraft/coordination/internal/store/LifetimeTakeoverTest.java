@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One instance after another, in virtual time. Only the group's store, which is a database in production, passes from each to the next. */
@@ -103,6 +104,7 @@ class LifetimeTakeoverTest {
     }
 
     @Test
+    @Tag("slow")
     void aSurvivorsWatchSeesNoOldStateWhileTheStoredLogIsReplayed() {
         Instance leader = firstInstanceWithKeys();
         Instance second = new Instance("10.0.0.2:7001", Duration.ZERO);
@@ -125,6 +127,7 @@ class LifetimeTakeoverTest {
 
     /** The next instance writes no key, so it has to agree on the rules for lifetimes by itself. */
     @Test
+    @Tag("slow")
     void aTakeoverDropsSessionKeysAndKeepsDeadlines() {
         firstInstanceWithKeys().process.kill();
         passUntilSecond(120);

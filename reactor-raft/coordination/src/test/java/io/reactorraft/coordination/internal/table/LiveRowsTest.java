@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
@@ -109,6 +110,7 @@ class LiveRowsTest {
     }
 
     @Test
+    @Tag("slow")
     void aReaderResumesOnAnotherInstanceOrGetsAReset() {
         Table<Integer, Long> elsewhere = TestTables.numbersOf(group.instance(TableSettings.DEFAULTS));
         untilSynced(elsewhere.changes());
@@ -141,6 +143,7 @@ class LiveRowsTest {
     }
 
     @Test
+    @Tag("slow")
     void aSubscriberThatFallsFarBehindGetsAReset() {
         Table<Integer, String> texts = tables.table("texts", Integer.class, String.class);
         String large = "x".repeat(Limits.MAX_VALUE_BYTES);

@@ -27,6 +27,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
@@ -76,6 +77,7 @@ class TableLimitsTest {
     }
 
     @Test
+    @Tag("slow")
     void onlyATransactionIsLimitedInTheRowsThatItLists() {
         complete(
                 Flux.range(0, 2_000).flatMap(key -> numbers.put(key, 0L), 2_000).then());

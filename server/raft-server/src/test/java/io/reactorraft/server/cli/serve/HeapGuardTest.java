@@ -104,6 +104,7 @@ class HeapGuardTest {
     }
 
     @ParameterizedTest
+    @Tag("slow")
     @ValueSource(strings = {"caught", "thread", "scheduler"})
     void aProcessEndsAfterOneErrorAlthoughItsHeapIsQuiet(String where) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(Java.quick().with("-Xmx32m").running(RunsOutOnce.class));

@@ -184,6 +184,7 @@ class CommitsTest {
     }
 
     @ParameterizedTest
+    @Tag("slow")
     @ValueSource(strings = {"standalone", "fixed"})
     void watchesAndUpdatesWaitForTheStartAndFailWhenTheApplicationStops(String form) {
         List<Object> seen = new CopyOnWriteArrayList<>();
@@ -243,6 +244,7 @@ class CommitsTest {
     }
 
     @Test
+    @Tag("slow")
     void aBeanMayWaitForACommandWhileItIsMade() {
         ApplicationContextRunner application = application("fixed");
         CompletableFuture<Position> stored = new CompletableFuture<>();

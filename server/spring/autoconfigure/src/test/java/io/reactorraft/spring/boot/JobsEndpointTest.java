@@ -39,6 +39,7 @@ import org.springframework.test.web.reactive.server.WebTestClient;
 import reactor.core.publisher.Mono;
 
 /** {@code /actuator/raftjobs} of a group of one, which remembers jobs without being asked to. */
+@Tag("slow")
 class JobsEndpointTest {
     private static final String URL = "/actuator/raftjobs";
     private static final String LOCK = "<script>/a b";
@@ -156,7 +157,6 @@ class JobsEndpointTest {
     }
 
     @Test
-    @Tag("slow")
     void anOperatorRunsAndPausesAJobAndFreesALock() throws Exception {
         try (ConfigurableApplicationContext context = start("management.endpoint.raftjobs.access=unrestricted")) {
             WebTestClient web = web(context);

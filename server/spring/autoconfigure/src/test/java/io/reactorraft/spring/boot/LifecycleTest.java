@@ -154,6 +154,7 @@ class LifecycleTest {
     }
 
     @Test
+    @Tag("slow")
     void aStoppedContextDoesNotGoOnWithoutItsNode() throws IOException {
         try (ConfigurableApplicationContext context = run(Member.class, properties())) {
             context.stop();
@@ -190,6 +191,7 @@ class LifecycleTest {
     }
 
     @Test
+    @Tag("slow")
     void processingAheadOfTimeOpensNothing() throws IOException {
         try (AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext()) {
             TestPropertyValues.of(properties()).applyTo(context);

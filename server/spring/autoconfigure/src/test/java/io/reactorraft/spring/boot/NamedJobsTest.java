@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.WebApplicationType;
@@ -27,6 +28,7 @@ import org.springframework.context.annotation.Import;
 import reactor.core.publisher.Mono;
 
 /** Jobs with leaderships of their own, on three instances in one process. */
+@Tag("slow")
 class NamedJobsTest {
     private static final Duration SOON = Duration.ofSeconds(60);
 

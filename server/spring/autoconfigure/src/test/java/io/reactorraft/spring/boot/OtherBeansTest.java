@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import net.javacrumbs.shedlock.core.LockProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +35,7 @@ import org.springframework.integration.support.locks.LockRegistry;
 
 /** The starter beside the beans, the listeners and the multicaster that an application had before. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class OtherBeansTest {
     private static final String WITH_A_ROLE = "reactor-raft.integration.roles=feed";
 

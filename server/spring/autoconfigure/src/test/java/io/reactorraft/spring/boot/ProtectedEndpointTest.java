@@ -37,6 +37,7 @@ import org.springframework.security.web.server.SecurityWebFilterChain;
 import org.springframework.security.web.server.util.matcher.ServerWebExchangeMatchers;
 
 /** Who may use {@code /actuator/raft}, as the page about Spring Boot says it. */
+@Tag("slow")
 class ProtectedEndpointTest {
     private static final String EXCLUDE = "spring.autoconfigure.exclude=" + DataSourceAutoConfiguration.class.getName()
             + "," + R2dbcAutoConfiguration.class.getName();
@@ -131,7 +132,6 @@ class ProtectedEndpointTest {
     }
 
     @Test
-    @Tag("slow")
     void withoutSpringSecurityAForeignPageCannotPost() throws Exception {
         try (ConfigurableApplicationContext application = start(Application.class, "--" + EXCLUDE + "," + SECURITY)) {
             assertThat(get(application, "local.server.port", false)).isEqualTo(200);
@@ -157,7 +157,6 @@ class ProtectedEndpointTest {
     }
 
     @Test
-    @Tag("slow")
     void theBeanOfThePageLetsOperatorsDoAllAlsoOnAPortOfItsOwn() throws Exception {
         try (ConfigurableApplicationContext application =
                 start(Protected.class, "--management.server.port=0", "--management.server.address=127.0.0.1")) {

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Properties;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.NoSuchBeanDefinitionException;
@@ -62,6 +63,7 @@ class RaftAutoConfigurationTest {
 
     /** An application may have a class RaftConfig with its own beans. */
     @Test
+    @Tag("slow")
     void theNodeIsTunedByWhatIsSetAndByNothingElse() {
 
         member.withBean("raftConfig", Total.class).run(context -> {

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import net.javacrumbs.shedlock.core.LockProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -114,6 +115,7 @@ class RaftClientAutoConfigurationTest {
     }
 
     @Test
+    @Tag("slow")
     void theWorkOfALeadershipEndsWithItAndTheNextTermIsHigher() {
         try (TestRaft raft = new TestRaft().part("coordination", Coordination::state)) {
             RaftNode<?, ?> node = raft.node();
@@ -148,6 +150,7 @@ class RaftClientAutoConfigurationTest {
     }
 
     @Test
+    @Tag("slow")
     void aLeadershipThatIsGivenUpAsItBeginsIsFollowedByALaterTerm() {
         try (TestRaft raft = new TestRaft().part("coordination", Coordination::state)) {
             RaftNode<?, ?> node = raft.node();
@@ -197,6 +200,7 @@ class RaftClientAutoConfigurationTest {
     }
 
     @ParameterizedTest
+    @Tag("slow")
     @CsvSource({
         "reactor-raft.members=n1=127.0.0.1:7001, members, makes this one a client, Remove reactor-raft.members",
         "reactor-raft.discovery.name=orders-raft, discovery.name, makes this one a client, Stop all instances",

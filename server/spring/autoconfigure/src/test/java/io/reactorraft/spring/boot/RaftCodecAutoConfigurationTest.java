@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.reactorraft.spring.JsonCodecs;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -35,6 +36,7 @@ class RaftCodecAutoConfigurationTest {
     }
 
     @Test
+    @Tag("slow")
     void aJackson2MapperAloneIsRefusedOnlyIfTheCodecsAreUsed() {
         withJackson2.run(context -> {
             assertThat(context).hasNotFailed();

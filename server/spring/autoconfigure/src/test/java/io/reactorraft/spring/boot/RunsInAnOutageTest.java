@@ -139,6 +139,7 @@ class RunsInAnOutageTest {
     }
 
     @ParameterizedTest
+    @Tag("slow")
     @EnumSource
     void aVoidJobIsAbortedIfANestedCallWasSkippedOrCancelled(Nested nested) {
         assertThat(outcomeAfterTheLease(Batch.class, steps -> new Batch(steps, nested)))

@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -245,6 +246,7 @@ class TablesEndpointTest {
     }
 
     @Test
+    @Tag("slow")
     void anExportImportsAgainAlsoAfterAnEditorHasSavedIt() throws IOException {
         fill(1_001);
         Table<String, String> texts = tables.table("texts", String.class, String.class);
@@ -292,6 +294,7 @@ class TablesEndpointTest {
     }
 
     @Test
+    @Tag("slow")
     void largeRowsAreImportedInSeveralTransactions() throws IOException {
         String large = GOOD.replace("\"n\"", "\"" + "x".repeat(200_000) + "\"");
         String lines = IntStream.range(0, 10).mapToObj(large::formatted).collect(Collectors.joining());

@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -155,6 +156,7 @@ class TablesOverHttpTest {
     }
 
     @ParameterizedTest
+    @Tag("slow")
     @CsvSource({
         "large, 409, may have 262144",
         "full, 409, the tables are full",

@@ -10,6 +10,7 @@ import io.reactorraft.RaftException;
 import io.reactorraft.spring.LeaderOnly;
 import io.reactorraft.spring.web.RaftEvents;
 import io.reactorraft.testkit.TestRaft;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
@@ -31,6 +32,7 @@ import reactor.core.publisher.Flux;
 /** A guarded handler and a problem response of MVC. */
 @SpringBootTest(properties = "reactor-raft.web.problems=true")
 @AutoConfigureTestRaft
+@Tag("slow")
 class MvcHandlerTest {
     @Configuration(proxyBeanMethods = false)
     @EnableWebMvc

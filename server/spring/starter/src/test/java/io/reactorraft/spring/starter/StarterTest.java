@@ -24,6 +24,7 @@ import java.util.concurrent.locks.Lock;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -108,6 +109,7 @@ class StarterTest {
     }
 
     @Test
+    @Tag("slow")
     void theApplicationIsToldOfLeadershipAndDoesItsJob() {
         SumApplication.Job job = application.getBean(SumApplication.Job.class);
         await(() -> job.runs() > 0);
@@ -145,6 +147,7 @@ class StarterTest {
     }
 
     @Test
+    @Tag("slow")
     void anOpenStreamCompletesAndDoesNotHoldTheShutdownUp() throws Exception {
         HttpResponse<Stream<String>> stream =
                 http.send(request("/leadership").build(), HttpResponse.BodyHandlers.ofLines());
@@ -155,6 +158,7 @@ class StarterTest {
     }
 
     @Test
+    @Tag("slow")
     void theTuningBeanIsNotCreatedIfTheApplicationDoesNotUseIt() {
         String tuning = "reactor-raft.tuning-" + RaftTuning.class.getName();
         assertThat(application.containsBean(tuning)).isTrue();

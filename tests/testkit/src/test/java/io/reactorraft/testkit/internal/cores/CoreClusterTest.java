@@ -8,6 +8,7 @@ import io.reactorraft.testkit.SimulatedCluster;
 import io.reactorraft.testkit.SimulationReport;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CoreClusterTest {
 
     @ParameterizedTest
+    @Tag("slow")
     @EnumSource(FaultMode.class)
     void theSameSeedIsTheSameRun(FaultMode mode) {
         List<String> first = new ArrayList<>();
@@ -28,6 +30,7 @@ class CoreClusterTest {
     }
 
     @ParameterizedTest
+    @Tag("slow")
     @EnumSource(FaultMode.class)
     void membersChangeAndSnapshotsTravelAndDisksAreLost(FaultMode mode) {
         long joint = 0;

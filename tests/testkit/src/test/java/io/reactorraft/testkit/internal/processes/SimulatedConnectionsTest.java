@@ -9,6 +9,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class SimulatedConnectionsTest {
 
     private final SimulatedConnections<Long, Long> connections =
@@ -20,7 +21,6 @@ class SimulatedConnectionsTest {
     }
 
     @Test
-    @Tag("slow")
     void noTermChangesWhileTheLeaderAndAQuorumStayConnected() {
         for (long seed = 1; seed <= 15; seed++) {
             SimulationReport report = connections.nodes(seed % 3 == 0 ? 5 : 3).run(seed);

@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.scheduling.annotation.Scheduled;
@@ -85,6 +86,7 @@ class JobAnnotationsTest {
     }
 
     @Test
+    @Tag("slow")
     void aCancelledTaskEndsItsJobOnThisInstance() {
         Pod pod = pods.start(Pods.ALONE, new Often());
         pod.job("often.run", job -> job.lastRun() != null);
@@ -134,6 +136,7 @@ class JobAnnotationsTest {
     }
 
     @Test
+    @Tag("slow")
     void anInvalidJobOptionOrPropertyFailsTheStartWithItsReason() {
         refused("its job has the id 'same'", new SameId());
         refused("0 to 10 times", new ManyRepeats());

@@ -13,6 +13,7 @@ import io.reactorraft.spring.boot.Soon;
 import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import io.reactorraft.testkit.internal.memory.InMemoryGroupStore;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,6 +21,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /** In which bean the group meets, and what the property may not be mixed with. */
+@Tag("slow")
 class DatabaseChoiceTest {
     private final TestDatabase orders = new TestDatabase();
     private final TestDatabase reports = new TestDatabase();

@@ -13,6 +13,7 @@ import io.reactorraft.sql.JdbcGroupStore;
 import io.reactorraft.sql.SqlGroupStore;
 import java.util.concurrent.locks.Lock;
 import org.flywaydb.core.Flyway;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,6 +38,7 @@ class TableSetupTest {
     private final TestDatabase database = new TestDatabase();
 
     @ParameterizedTest
+    @Tag("slow")
     @ValueSource(strings = {"jdbc", "r2dbc"})
     void aMissingTableFailsTheStartUnlessAScriptMakesIt(String api) {
         ApplicationContextRunner application = database.over(api).withPropertyValues(MODE + "never");
@@ -90,6 +92,7 @@ class TableSetupTest {
     }
 
     @Test
+    @Tag("slow")
     void aDatabaseThatIsNotDurableFailsTheStartUnlessTheLossIsAccepted() {
         SqlGroupStore real = new JdbcGroupStore(database.plain);
         SqlGroupStore server = mock(SqlGroupStore.class, AdditionalAnswers.delegatesTo(real));
@@ -144,6 +147,7 @@ class TableSetupTest {
 
     /** Flyway refuses a schema that has a table and no history. */
     @Test
+    @Tag("slow")
     void flywayComesFirstEvenIfABeanWaitsForTheGroupAndLaterMigrationsMayTakeALock() throws Exception {
         withFlyway().withBean(TakesALock.class).run(context -> awaitGroup(context));
         withFlyway().withBean(MigratesUnderALock.class).run(context -> awaitGroup(context));

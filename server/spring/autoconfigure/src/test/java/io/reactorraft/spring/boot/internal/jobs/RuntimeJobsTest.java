@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.mockito.Mockito;
 import reactor.core.publisher.Flux;
@@ -18,6 +19,7 @@ class RuntimeJobsTest {
     }
 
     @Test
+    @Tag("slow")
     void anInstanceTakesAsManyJobsAsAGroupRemembers() {
         RuntimeJobs jobs = with(Mockito.mock(
                 Coordination.class, Mockito.withSettings().stubOnly().defaultAnswer(call -> Flux.never())));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.spring.LeaderOnly;
 import io.reactorraft.spring.boot.TestMember;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -13,6 +14,7 @@ import org.springframework.scheduling.annotation.Scheduled;
 
 /** Spring passes over a job in silence if scheduling is off. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class MissingSchedulingTest {
     private static final String WARNING =
             "Closer.close() is not scheduled, since the application lacks @EnableScheduling";

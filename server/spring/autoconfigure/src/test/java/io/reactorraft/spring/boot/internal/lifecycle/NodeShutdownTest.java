@@ -16,6 +16,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -89,6 +90,7 @@ class NodeShutdownTest {
     }
 
     @ParameterizedTest
+    @Tag("slow")
     @MethodSource("executorsThatAwaitTermination")
     void aTaskKeepsItsLockWhileSpringWaitsForIt(Function<Runnable, Executor> kind) {
         CompletableFuture<Void> awaited = new CompletableFuture<>();

@@ -11,6 +11,7 @@ import io.reactorraft.spring.boot.internal.lifecycle.Shutdown;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.mockito.Mockito;
 import reactor.core.publisher.Mono;
@@ -35,6 +36,7 @@ class NodeRunnerTest {
     }
 
     @Test
+    @Tag("slow")
     void theStartTimeoutEndsAJoin() {
         assertThatThrownBy(runnerIn(DiscoveryStatus.Phase.JOINING, Duration.ofMillis(100))::awaitReadyToServe)
                 .hasMessageContaining("has not caught up");

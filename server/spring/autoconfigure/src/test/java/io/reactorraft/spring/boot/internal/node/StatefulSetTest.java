@@ -18,6 +18,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import reactor.core.scheduler.Schedulers;
 
 /** The founders are pods of a StatefulSet, on a network in memory. Nobody resolves their names. */
+@Tag("slow")
 class StatefulSetTest {
     private static final Duration SOON = Duration.ofSeconds(60);
 
@@ -38,7 +39,6 @@ class StatefulSetTest {
     }
 
     @Test
-    @Tag("slow")
     void aPodThatWasLostHoldsNobodyUp() {
         String lost = "reactor-raft.found-without=orders-2";
         pod("orders-0").withPropertyValues(lost).run(one -> {

@@ -82,6 +82,7 @@ class TablesAtStartTest {
     }
 
     @Test
+    @Tag("slow")
     void aLaptopKeepsItsRowsAndRefusesAReleaseThatWouldLoseThem(@TempDir Path directory, CapturedOutput output) {
         String[] laptop = {
             "reactor-raft.standalone-dir=" + directory.resolve("my data"),

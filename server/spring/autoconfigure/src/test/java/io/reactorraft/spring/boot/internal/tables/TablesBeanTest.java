@@ -29,6 +29,7 @@ import kotlin.Unit;
 import kotlin.coroutines.Continuation;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -296,6 +297,7 @@ class TablesBeanTest {
     }
 
     @ParameterizedTest
+    @Tag("slow")
     @MethodSource("unfitMethods")
     void anUnfitMethodFailsTheStartWithTheCure(Class<?> bean, String cure) {
         RootBeanDefinition unfit = new RootBeanDefinition(bean);

@@ -197,6 +197,7 @@ class GuardedHandlersTest {
     }
 
     @Test
+    @Tag("slow")
     void workThatIsCancelledWithTheLeadershipIsNoSuccess() {
         leadership.lead(1);
         application().run(context -> {
@@ -212,6 +213,7 @@ class GuardedHandlersTest {
     }
 
     @Test
+    @Tag("slow")
     void aLeaderThatHandsOverRefuses() {
         leadership.lead(1);
         application().run(context -> {
@@ -226,6 +228,7 @@ class GuardedHandlersTest {
     }
 
     @Test
+    @Tag("slow")
     void aLossBetweenTheCallAndTheSubscriptionIsRefused() {
         leadership.lead(1);
         application().run(context -> {
@@ -246,6 +249,7 @@ class GuardedHandlersTest {
     }
 
     @Test
+    @Tag("slow")
     void theRefusalNamesTheHolderOfANamedLeadership() {
         Seat another = new Seat("named") {
             @Override
