@@ -132,14 +132,19 @@
     <!-- Netty, Protobuf, Chronicle and the tools for tests use what newer JDKs warn of. JvmFlagsTest checks a JVM without flags. -->
     <surefire.jdk.flags>-XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow</surefire.jdk.flags>
     <surefire.jvm.flags/>
-    <!-- Most tests end before the optimizing compiler and G1 pay off. The full campaigns set this empty. -->
-    <surefire.jit.flags>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=256m</surefire.jit.flags>
+    <!-- Most tests end before the optimizing compiler and G1 pay off, and verifying bytecode takes a seventh of a test with Spring.
+         The full campaigns set this empty. -->
+    <surefire.jit.flags>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</surefire.jit.flags>
     <!-- JUnit tags. The profiles "slow" and "campaigns" run the tests that are left out here. -->
     <test.groups/>
     <test.excludedGroups>slow,campaign</test.excludedGroups>
+    <test.onlyQuick>true</test.onlyQuick>
     <test.reports>target/surefire-reports</test.reports>
     <!-- Whether the tests start servers so often that an archive of their classes saves time. -->
     <test.classArchive>false</test.classArchive>
+    <!-- How many classes run at once, each in a JVM of its own, in a module whose tests mostly wait. Each JVM must warm up, so a third
+         one pays only in the slower tiers. -->
+    <test.waitingForks>2</test.waitingForks>
     <!-- When one test counts as hanging, and after how many seconds its whole JVM does. -->
     <test.timeout>15m</test.timeout>
     <surefire.timeout>3000</surefire.timeout>
@@ -998,6 +1003,7 @@
       </activation>
       <properties>
         <test.excludedGroups>campaign</test.excludedGroups>
+        <test.onlyQuick>false</test.onlyQuick>
       </properties>
     </profile>
     <profile>
@@ -1006,8 +1012,10 @@
       <properties>
         <test.groups>slow</test.groups>
         <test.excludedGroups>campaign</test.excludedGroups>
+        <test.onlyQuick>false</test.onlyQuick>
         <test.reports>target/slow-reports</test.reports>
         <test.classArchive>true</test.classArchive>
+        <test.waitingForks>3</test.waitingForks>
       </properties>
     </profile>
     <profile>
@@ -1016,8 +1024,10 @@
       <properties>
         <test.groups>campaign</test.groups>
         <test.excludedGroups/>
+        <test.onlyQuick>false</test.onlyQuick>
         <test.reports>target/campaign-reports</test.reports>
         <test.classArchive>true</test.classArchive>
+        <test.waitingForks>3</test.waitingForks>
       </properties>
     </profile>
     <profile>

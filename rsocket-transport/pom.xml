@@ -14,8 +14,7 @@
   <properties>
     <maven.deploy.skip>false</maven.deploy.skip>
     <module.name>io.reactorraft.rsocket</module.name>
-    <!-- Most of these tests wait for something most of their time: three classes wait at once, each in a JVM of its own. -->
-    <forkCount>3</forkCount>
+    <forkCount>${test.waitingForks}</forkCount>
     <!-- Every buffer is tracked; NothingIsLeftTest reads what the detector says. -->
     <surefire.jvm.flags>-Dio.netty.leakDetection.level=paranoid ${blockhound.jvm.flags}</surefire.jvm.flags>
   </properties>

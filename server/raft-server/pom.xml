@@ -15,8 +15,7 @@
     <maven.deploy.skip>false</maven.deploy.skip>
     <module.name>io.reactorraft.server</module.name>
     <jspecify.version>1.0.1</jspecify.version>
-    <!-- Most of these tests wait for something most of their time: three classes wait at once, each in a JVM of its own. -->
-    <forkCount>3</forkCount>
+    <forkCount>${test.waitingForks}</forkCount>
     <surefire.jvm.flags>${chronicle.jvm.flags} ${blockhound.jvm.flags}</surefire.jvm.flags>
     <main.class>io.reactorraft.server.RaftServer</main.class>
     <maven.jar.forceCreation>true</maven.jar.forceCreation>

@@ -13,8 +13,7 @@
 
   <properties>
     <surefire.jvm.flags>${chronicle.jvm.flags} ${blockhound.jvm.flags}</surefire.jvm.flags>
-    <!-- Most tests wait for clusters most of the time. -->
-    <forkCount>3</forkCount>
+    <forkCount>${test.waitingForks}</forkCount>
     <main.class>io.reactorraft.torture.TortureMain</main.class>
     <maven.jar.forceCreation>true</maven.jar.forceCreation>
     <reactive-streams-tck.version>1.0.4</reactive-streams-tck.version>

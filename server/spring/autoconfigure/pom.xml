@@ -16,8 +16,7 @@
     <module.name>io.reactorraft.spring.boot.autoconfigure</module.name>
     <!-- Spring remembers class loaders softly; LifecycleTest looks for those that are held for good. -->
     <surefire.jvm.flags>${mockito.jvm.flags} -XX:SoftRefLRUPolicyMSPerMB=0</surefire.jvm.flags>
-    <!-- Its tests mostly wait: three classes run at once, each in a JVM of its own. -->
-    <forkCount>3</forkCount>
+    <forkCount>${test.waitingForks}</forkCount>
   </properties>
 
   <dependencies>

@@ -98,6 +98,8 @@
                   <goal>test-compile</goal>
                 </goals>
                 <configuration>
+                  <!-- Kotlin's compiler takes longer than all other work of this module. -->
+                  <skip>${test.onlyQuick}</skip>
                   <sourceDirs>
                     <sourceDir>src/test/kotlin</sourceDir>
                   </sourceDirs>

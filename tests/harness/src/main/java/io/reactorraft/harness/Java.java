@@ -22,7 +22,7 @@ public final class Java {
 
     /**
      * A JVM that lives for seconds. The optimizing compiler and a concurrent collector would cost it more than they gain. It also skips the
-     * full collections that loading classes would trigger, and leaves the verification of bytecode to the JVMs that run the tests.
+     * full collections that loading classes would trigger, and does not verify bytecode.
      */
     public static Java quick() {
         return plain().with("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:MetaspaceSize=256m")
