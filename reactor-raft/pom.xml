@@ -146,6 +146,10 @@
     <profile>
       <!-- Breaks the core in every small way and asks its own tests whether they notice; see server/docs/internals/simulation.md. -->
       <id>mutation</id>
+      <properties>
+        <!-- PIT takes Surefire's tags, and needs the core's simulations. -->
+        <test.excludedGroups>campaign</test.excludedGroups>
+      </properties>
       <build>
         <plugins>
           <plugin>

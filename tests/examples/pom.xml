@@ -20,7 +20,7 @@
     <surefire.jvm.flags>${blockhound.jvm.flags}</surefire.jvm.flags>
 
     <!-- The root POM names these itself, and would win over Spring Boot. So they are set to what Spring Boot has.
-         tests/consumers/run fails if these modules pack other libraries than the examples' own POMs do. -->
+         "tests/consumers/run examples" fails if these modules pack other libraries than the examples' own POMs do. -->
     <sqlite-jdbc.version>3.53.4.0</sqlite-jdbc.version>
   </properties>
 

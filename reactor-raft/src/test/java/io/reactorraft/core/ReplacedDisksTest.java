@@ -47,7 +47,7 @@ class ReplacedDisksTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("campaign")
     void alsoInManySeeds() {
         explore(3_000);
     }

@@ -125,8 +125,8 @@ class DefaultHashTest {
 
     @Test
     @Tag("slow")
-    void aRolloutOfEachReleaseAndARollbackRaiseNoAlarm() {
-        rollOutWithoutAlarm(IntStream.of(1, 2, 3, 0));
+    void rolloutsAndRollbacksBetweenAllKindsOfHashRaiseNoAlarm() {
+        rollOutWithoutAlarm(IntStream.of(1, 2, 1, 3, 2, 0));
     }
 
     @Test
