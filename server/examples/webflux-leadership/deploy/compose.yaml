@@ -11,8 +11,6 @@ services:
       # Keeps out another project that has a service of this name on a shared network.
       # A group that runs without a cluster id has the service's name as its id. Put that name here to keep its state.
       REACTOR_RAFT_CLUSTER_ID: ${COMPOSE_PROJECT_NAME}
-      # A container that finds no leader does not pass for healthy.
-      REACTOR_RAFT_DISCOVERY_EARLY_READINESS: "false"
     healthcheck:
       test:
         - CMD

@@ -74,10 +74,6 @@ spec:
           env:
             - name: SPRING_PROFILES_ACTIVE
               value: discovery
-            # A pod that finds no leader stays unready, so an old list or a firewall that rejects costs no state.
-            # Leave this out in the one rollout that adds the starter to a running application.
-            - name: REACTOR_RAFT_DISCOVERY_EARLY_READINESS
-              value: "false"
             # Empty unless the cluster copies its nodes' zones to the pods. The voters then ignore zones.
             - name: REACTOR_RAFT_DISCOVERY_ZONE
               valueFrom:

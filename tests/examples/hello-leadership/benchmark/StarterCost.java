@@ -123,6 +123,7 @@ class StarterCost {
                 "-Djdk.net.hosts.file=" + hosts,
                 member,
                 "--reactor-raft.discovery.name=group",
+                "--reactor-raft.discovery.state-may-be-lost=true",
                 "--reactor-raft.discovery.port=" + port,
                 "--reactor-raft.address=" + host + ":" + port);
         Process first = launch(with, at.apply("127.0.0.1"), freePort());

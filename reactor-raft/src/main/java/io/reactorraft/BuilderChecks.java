@@ -3,8 +3,6 @@ package io.reactorraft;
 import io.reactorraft.spi.LogStore;
 import io.reactorraft.spi.SettingRefusedException;
 import io.reactorraft.spi.Transport;
-import io.reactorraft.spi.internal.BuiltInMachine;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -64,8 +62,7 @@ final class BuilderChecks {
     }
 
     /** Rejects state machines that need durable storage, because a node with a {@link Discovery} always starts with an empty directory. */
-    static void requireFitForDiscovery(
-            StateMachine<?, ?> own, Map<String, StateMachine<?, ?>> parts, boolean stateMayBeLost) {
+    static void requireFitForDiscovery(StateMachine<?, ?> own, boolean stateMayBeLost) {
         if (own instanceof DiskStateMachine) {
             throw refusal(
                     "discovery",
@@ -73,27 +70,9 @@ final class BuilderChecks {
                             + own.getClass().getName() + ": use fixed members with data directories");
         }
         if (!stateMayBeLost) {
-            requireAcceptedLoss(own, parts);
-        }
-    }
-
-    private static boolean acceptsLoss(StateMachine<?, ?> machine) {
-        return machine instanceof BuiltInMachine builtIn && builtIn.acceptsLoss();
-    }
-
-    private static void requireAcceptedLoss(StateMachine<?, ?> own, Map<String, StateMachine<?, ?>> parts) {
-        List<String> durable = new ArrayList<>();
-        if (!acceptsLoss(own)) {
-            durable.add("the state machine " + own.getClass().getName());
-        }
-        parts.forEach((name, part) -> {
-            if (!acceptsLoss(part)) {
-                durable.add("the part '" + name + "'");
-            }
-        });
-        if (!durable.isEmpty()) {
-            String loss = "with discovery by a list, the state of " + String.join(" and ", durable)
-                    + " is lost with the last instance, and its latest writes with a majority";
+            String loss =
+                    "with discovery by a list, all state is lost with the last instance, and its latest writes with a majority."
+                            + " A job may then miss or repeat a firing. If the list is incomplete, a lock may have two holders";
             throw new SettingRefusedException(
                     "stateMayBeLost",
                     loss,

@@ -51,7 +51,7 @@ public interface Discovery {
      * may use a certificate for the cluster id.
      */
     static StoreDiscovery inStore(GroupStore store) {
-        return new StoreDiscovery(store, 0, ReadinessConfig.DEFAULT);
+        return new StoreDiscovery(store, 0, false);
     }
 
     /**
@@ -68,13 +68,20 @@ public interface Discovery {
         return List.of();
     }
 
-    /** Returns the settings that decide when an instance reports readiness although it has found no leader. */
-    default ReadinessConfig readiness() {
-        return ReadinessConfig.DEFAULT;
+    /** Returns whether this is a discovery {@link #forFirstRollout}. */
+    default boolean isFirstRollout() {
+        return false;
     }
 
-    /** Returns a discovery with the same list and different {@link #readiness} settings. */
-    default Discovery withReadiness(ReadinessConfig readiness) {
-        return new ReadinessConfig.ConfiguredDiscovery(this, readiness);
+    /**
+     * Returns a discovery with the same list, for the one rollout that adds Raft to a running application. The old instances have no node
+     * and prevent a bootstrap, and they stop only when the new ones are {@linkplain DiscoveryStatus#readyToServe() ready}. So an instance
+     * is then ready without a group: after 5 s if every listed address refuses the connection or knows no leader, and otherwise after three
+     * times {@link RaftNodeBuilder#settle}. A refused handshake still keeps it unready.
+     *
+     * <p>A changed port or a firewall looks the same as an old instance. In any later rollout, this setting can therefore lose the state.
+     */
+    default Discovery forFirstRollout() {
+        return new FirstRollout(this);
     }
 }

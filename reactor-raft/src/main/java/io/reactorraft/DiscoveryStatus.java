@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id the instance's current member id
  * @param address this instance's address, or null until the discovered list of instances contains an address of this machine
- * @param readyToServe whether a readiness probe should pass: the instance has caught up with a leader, or {@link ReadinessConfig} allows it
- *     to continue without a leader. With discovery through a database, an instance that is due to become a voter also waits up to 5 s for
+ * @param readyToServe whether a readiness probe should pass: the instance has caught up with a leader, or may continue without one, as in a
+ *     {@linkplain Discovery#forFirstRollout first rollout}. With discovery through a database, an instance that is due to become a voter also waits up to 5 s for
  *     its promotion. Once true, the value stays true
  * @param listed the latest addresses from the {@link Discovery}, sorted
  * @param waitsFor the addresses that prevent this instance from forming or joining a group. Empty for a member

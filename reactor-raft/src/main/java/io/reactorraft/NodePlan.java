@@ -174,8 +174,7 @@ final class NodePlan<C, R> {
                 "settle(...)",
                 "is for a list of instances, and this node has a store");
         if (discovery != null) {
-            BuilderChecks.requireFitForDiscovery(
-                    stateMachine, parts, stateMayBeLost || discovery instanceof StoreDiscovery);
+            BuilderChecks.requireFitForDiscovery(stateMachine, stateMayBeLost || discovery instanceof StoreDiscovery);
         }
         if (backup != null && !(discovery instanceof StoreDiscovery)) {
             throw BuilderChecks.refusal(

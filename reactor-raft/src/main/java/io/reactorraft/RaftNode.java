@@ -69,7 +69,7 @@ public interface RaftNode<C, R> {
         return RaftNodeBuilder.withoutStateMachine("").selfManaged(discovery);
     }
 
-    /** Like {@link #builder(Discovery)}, but with a state machine. Requires {@link RaftNodeBuilder#stateMayBeLost}. */
+    /** Like {@link #builder(Discovery)}, but with a state machine. */
     static <C, R> RaftNodeBuilder<C, R> builder(Discovery discovery, StateMachine<C, R> stateMachine) {
         return new RaftNodeBuilder<>("", stateMachine).selfManaged(discovery);
     }

@@ -79,8 +79,8 @@ public final class RaftNodeBuilder<C, R> {
 
     /**
      * Accepts that a group with a list of instances as its {@link Discovery} loses its state when its last instance stops, and may lose its
-     * latest writes with a majority of its voters. Such a group needs this for a state machine or a {@link #part} of your own, for the
-     * shared map, and to pause jobs. A group {@linkplain Discovery#inStore in a database} needs it only if that database is not durable.
+     * latest writes with a majority of its voters. Every such group needs this, also one that only has jobs and locks.
+     * A group {@linkplain Discovery#inStore in a database} needs it only if that database is not durable.
      */
     public RaftNodeBuilder<C, R> stateMayBeLost() {
         plan.stateMayBeLost = true;

@@ -95,14 +95,6 @@ public interface SelfManagedGroup {
     }
 
     /**
-     * Returns whether the group has no durable place, and the application has not {@linkplain RaftNodeBuilder#stateMayBeLost accepted}
-     * that. The shared map then takes no writes, and jobs cannot be paused. Never blocks.
-     */
-    default boolean refusesWrites() {
-        return false;
-    }
-
-    /**
      * Returns whether this group started with all {@linkplain Claimant claims} of earlier groups. Claims are the values that must survive a
      * crash of all instances, such as which firings of a job have started. Never blocks.
      */

@@ -15,7 +15,7 @@ import reactor.core.publisher.Mono;
  *
  * <p>A write must be atomic, and durable before it is acknowledged. A read must see every acknowledged write, so it
  * must not use a read replica. A write that fails or is cancelled may still take effect. Operators see the error
- * messages.
+ * messages. A node that searches for its group repeats a failed call, but ends after an {@link UnsupportedOperationException}.
  *
  * <p>The node makes one call at a time and cancels it after {@link #PATIENCE}. A cancelled call that hangs must not
  * delay later calls. Names are compared exactly. The code that creates a store closes it after the node has stopped.
@@ -55,6 +55,14 @@ public interface GroupStore {
 
     /** Emits the names of the group's records, in any order. */
     Flux<String> names(String group);
+
+    /**
+     * Emits the groups that have a record with this name, in any order. A store that cannot list them emits none, and so does not
+     * {@linkplain io.reactorraft.StoreDiscovery#withoutSecondGroup refuse a renamed application}.
+     */
+    default Flux<String> groupsWith(String name) {
+        return Flux.empty();
+    }
 
     /** Removes the record, if there is one. */
     Mono<Void> remove(String group, String name);

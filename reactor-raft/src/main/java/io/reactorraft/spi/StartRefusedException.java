@@ -30,6 +30,9 @@ public final class StartRefusedException extends RuntimeException {
     public enum Kind {
         /** The directory belongs to another node or cluster. Configure this node's own directory. */
         FOREIGN,
+        /** The group would be new, beside another one in the same store. The application may have been renamed, so set its cluster id. */
+        SECOND_GROUP,
+
         /** Another process, or another node or log store in this process, is using the data directory. Stop it first. */
         LOCKED,
         /** Durable data is corrupt or missing. Replace the member or restore a backup. */

@@ -44,10 +44,10 @@ public interface Transport {
     default void acceptInsecure() {}
 
     /**
-     * Returns the means to secure this transport with a certificate from the group's store, or null if the transport has a certificate of
+     * Returns the means to secure this transport with certificates that the group's store lists, or null if the transport has a certificate of
      * its own or needs none.
      */
-    default @Nullable SharedCertificate sharedCertificate() {
+    default @Nullable MemberCertificates memberCertificates() {
         return null;
     }
 

@@ -8,9 +8,9 @@ import io.reactorraft.rsocket.internal.frames.FrameConnection;
 import io.reactorraft.rsocket.internal.frames.HostilePeerException;
 import io.reactorraft.rsocket.internal.frames.Lane;
 import io.reactorraft.rsocket.internal.network.Linkage;
+import io.reactorraft.spi.MemberCertificates;
 import io.reactorraft.spi.PeerStatus;
 import io.reactorraft.spi.RaftMetrics;
-import io.reactorraft.spi.SharedCertificate;
 import io.reactorraft.spi.Transport;
 import io.reactorraft.spi.internal.RaftSchedulers;
 import java.nio.ByteBuffer;
@@ -53,7 +53,7 @@ public final class RSocketTransport implements Transport {
     private volatile @Nullable StartedTransport running;
     private volatile List<String> serviceNames = List.of();
     private volatile boolean isInsecure;
-    private final SharedTls shared = new SharedTls();
+    private final StoredTls stored = new StoredTls();
     private @Nullable Probe probe;
     private @Nullable Mono<Void> closing;
 
@@ -85,13 +85,13 @@ public final class RSocketTransport implements Transport {
     }
 
     @Override
-    public @Nullable SharedCertificate sharedCertificate() {
-        return config.tlsSource() == null ? shared : null;
+    public @Nullable MemberCertificates memberCertificates() {
+        return config.tlsSource() == null ? stored : null;
     }
 
     /** Returns null if connections are plain text. */
     private @Nullable TlsSource tlsSource() {
-        return shared.isInUse() ? shared : config.tlsSource();
+        return stored.isInUse() ? stored : config.tlsSource();
     }
 
     private boolean needsLoopback() {

@@ -30,14 +30,14 @@ final class Tls {
 
     private final RSocketTransportConfig config;
     private final List<String> serviceNames;
-    private final boolean isShared;
+    private final @Nullable StoredTls stored;
     private final Reloaded<TlsSource.Contexts> contexts;
 
     /** Sets up TLS. {@code serviceNames} are the DNS names of the service that the members belong to, or empty with fixed members. */
     Tls(TlsSource source, RSocketTransportConfig config, List<String> serviceNames) {
         this.serviceNames = serviceNames;
         this.config = config;
-        this.isShared = source instanceof SharedTls;
+        this.stored = source instanceof StoredTls listed ? listed : null;
         contexts = new Reloaded<>(source);
     }
 
@@ -64,11 +64,13 @@ final class Tls {
             channel.pipeline().addFirst("raft-tls-or-not", new OptionalSslHandler(context) {
                 @Override
                 protected SslHandler newSslHandler(ChannelHandlerContext called, SslContext used) {
-                    return limited(used.newHandler(called.alloc()));
+                    SslHandler handler = limited(used.newHandler(called.alloc()));
+                    addGate(handler, channel, called.name());
+                    return handler;
                 }
             });
         } else {
-            channel.pipeline().addFirst("raft-tls", limited(context.newHandler(channel.alloc())));
+            addFirst(context.newHandler(channel.alloc()), channel);
         }
     }
 
@@ -79,12 +81,23 @@ final class Tls {
         // The transport's handshake checks the certificate's names instead, because it also accepts a member id.
         parameters.setEndpointIdentificationAlgorithm("");
         handler.engine().setSSLParameters(parameters);
+        addFirst(handler, channel);
+    }
+
+    private void addFirst(SslHandler handler, Channel channel) {
         channel.pipeline().addFirst("raft-tls", limited(handler));
+        addGate(handler, channel, "raft-tls");
+    }
+
+    private void addGate(SslHandler handler, Channel channel, String after) {
+        if (stored != null) {
+            channel.pipeline().addAfter(after, "raft-trust", new TrustGate(handler, stored::trusts));
+        }
     }
 
     /**
      * Whether the peer's certificate names the member id, the cluster's DNS name, or the host name in one of the addresses. A
-     * certificate that all members share, and permitted plain-text peers, always pass.
+     * certificate that all members share or that the store lists, and permitted plain-text peers, always pass.
      */
     boolean proves(FrameConnection connection, String id, List<String> addresses) {
         if (!connection.isSecured()) {
@@ -92,7 +105,8 @@ final class Tls {
         }
         CertificateNames shown = namesOf(connection);
         return shown != null
-                && (shown.coverId(id)
+                && (stored != null
+                        || shown.coverId(id)
                         || isSharedWithUs(shown, connection)
                         || serviceNames.stream().anyMatch(name -> config.accepts(shown, name))
                         || addresses.stream()
@@ -101,9 +115,9 @@ final class Tls {
     }
 
     /** A trusted certificate with the very names of our own can already speak for this member, so no check of names would stop it. */
-    private boolean isSharedWithUs(CertificateNames shown, FrameConnection connection) {
+    private static boolean isSharedWithUs(CertificateNames shown, FrameConnection connection) {
         X509Certificate own = connection.ownCertificate();
-        return isShared || (own != null && !shown.isEmpty() && shown.equals(CertificateNames.of(own)));
+        return own != null && !shown.isEmpty() && shown.equals(CertificateNames.of(own));
     }
 
     private SslHandler limited(SslHandler handler) {

@@ -16,8 +16,12 @@ import reactor.core.publisher.Mono;
 public interface FencedLock {
 
     /**
-     * Acquires the lock, subscribes to the Mono that {@code work} returns, and releases the lock when the work completes, fails or is
-     * cancelled. The work starts on {@link reactor.core.scheduler.Schedulers#parallel()}.
+     * Acquires the lock, subscribes to the Mono that {@code work} returns, and releases the lock when the work completes or fails. The work
+     * starts on {@link reactor.core.scheduler.Schedulers#parallel()}.
+     *
+     * <p>Cancelling the result ends only the wait for the lock. Work that has begun runs to its end, so a client that disconnects cannot
+     * free the lock in the midst of a write. To limit the work, put a {@code timeout} inside it. Work that never ends needs
+     * {@link #holdUntilCancelled}.
      *
      * <p>If the lock is lost, the work is cancelled on a separate thread, and {@code cancel()} returns before the loss
      * is reported. Cancelling does not stop a blocking call on another thread, such as a JDBC statement. Use
@@ -42,6 +46,13 @@ public interface FencedLock {
     default <T> Mono<T> hold(Mono<T> work) {
         return hold(grant -> work);
     }
+
+    /**
+     * Like {@link #hold(Function)}, but cancelling the result also cancels the work. The lock is released as soon as the work's
+     * {@code cancel()} has returned, even if a write of that work is still under way. With {@code Mono.never()} as the work, the lock is
+     * held until the subscription is disposed of.
+     */
+    <T> Mono<T> holdUntilCancelled(Function<? super Grant, ? extends Mono<? extends T>> work);
 
     /**
      * Returns a view of this lock with an acquisition timeout, after which {@link #hold} fails with a

@@ -15,10 +15,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 import reactor.test.StepVerifier;
+import reactor.test.publisher.PublisherProbe;
+import reactor.test.publisher.TestPublisher;
 
 class LockTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -74,7 +77,8 @@ class LockTest {
 
     @Test
     void aCallerMayWaitForSoLong() {
-        CompletableFuture<Object> held = one.lock("stock").hold(Mono.never()).toFuture();
+        CompletableFuture<Object> held =
+                one.lock("stock").holdUntilCancelled(_ -> Mono.never()).toFuture();
         await(state -> state.names(Kind.LOCK).requests() == 1);
 
         StepVerifier.create(other.lock("stock").within(Duration.ofMillis(20)).hold(Mono.just("late")))
@@ -95,10 +99,57 @@ class LockTest {
     }
 
     @Test
+    void workThatHasBegunKeepsTheLockAfterItsCallerHasCancelled() {
+        TestPublisher<String> sale = TestPublisher.create();
+        CompletableFuture<Void> begun = new CompletableFuture<>();
+        Disposable caller = one.lock("stock")
+                .hold(sale.mono().doOnRequest(_ -> begun.complete(null)))
+                .subscribe();
+        assertThat(begun).succeedsWithin(PATIENCE);
+
+        caller.dispose();
+
+        StepVerifier.create(other.lock("stock").within(Duration.ZERO).hold(Mono.just("early")))
+                .expectError(TimeoutException.class)
+                .verify(PATIENCE);
+        sale.assertNotCancelled();
+        sale.error(new IllegalStateException("nobody listens"));
+        StepVerifier.create(other.lock("stock").hold(Mono.just("next")))
+                .expectNext("next")
+                .expectComplete()
+                .verify(PATIENCE);
+    }
+
+    @Test
+    void aCallerThatCancelsItsWaitNeverBeginsItsWork() {
+        Disposable holder =
+                one.lock("stock").holdUntilCancelled(_ -> Mono.never()).subscribe();
+        await(state -> state.names(Kind.LOCK).requests() == 1);
+        PublisherProbe<Void> work = PublisherProbe.empty();
+        Disposable waiter = other.lock("stock").hold(work.mono()).subscribe();
+        await(state -> state.names(Kind.LOCK).requests() == 2);
+
+        waiter.dispose();
+        await(state -> state.names(Kind.LOCK).requests() == 1);
+        holder.dispose();
+
+        await(state -> state.names(Kind.LOCK).requests() == 0);
+        work.assertWasNotSubscribed();
+    }
+
+    @Test
+    void aTimeoutInsideTheWorkFreesTheLock() {
+        StepVerifier.create(one.lock("stock").hold(Mono.never().timeout(Duration.ofMillis(1))))
+                .expectError(TimeoutException.class)
+                .verify(PATIENCE);
+        await(state -> state.names(Kind.LOCK).requests() == 0);
+    }
+
+    @Test
     void aCancelledCallerLetsGo() {
         for (int i = 0; i < 200; i++) {
             CompletableFuture<Object> held =
-                    one.lock("stock").hold(Mono.never()).toFuture();
+                    one.lock("stock").holdUntilCancelled(_ -> Mono.never()).toFuture();
             if (i % 3 == 0) {
                 await(state -> state.names(Kind.LOCK).requests() == 1);
             }

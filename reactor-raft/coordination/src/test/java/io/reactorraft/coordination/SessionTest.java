@@ -246,7 +246,7 @@ class SessionTest {
     private CompletableFuture<Object> hold(TestProcess process, String name, Mono<Object> work) {
         int before = group.look(state -> state.names(Kind.LOCK).requests());
         CompletableFuture<Object> held =
-                process.coordination().lock(name).hold(work).toFuture();
+                process.coordination().lock(name).holdUntilCancelled(_ -> work).toFuture();
         group.await(state -> state.names(Kind.LOCK).requests() == before + 1);
         return held;
     }

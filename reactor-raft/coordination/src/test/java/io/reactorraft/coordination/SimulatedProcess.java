@@ -90,6 +90,7 @@ final class SimulatedProcess {
         Mono<Void> hold = switch (way) {
             case 0 -> lock.within(Duration.ZERO).hold(this::write);
             case 1, 2 -> lock.within(millis(1, 1_000)).hold(this::write);
+            case 3, 9 -> lock.holdUntilCancelled(this::write);
             default -> lock.hold(this::write);
         };
         Mono<Void> cancelled = way > 7 ? hold.takeUntilOther(Mono.delay(millis(0, 500), threads)) : hold;

@@ -33,7 +33,7 @@ final class Diagnosis {
      * connection's schema if the table is missing, and the connection's user if a right is missing.
      */
     static <T> Mono<T> explain(Link link, Throwable error) {
-        if (error instanceof DatabaseException) {
+        if (error instanceof DatabaseException || error instanceof UnsupportedDatabaseException) {
             return Mono.error(error);
         }
         return switch (link.faultOf(error)) {
@@ -50,7 +50,7 @@ final class Diagnosis {
                         .onErrorMap(second -> failure("The database has refused a statement", error))
                         .flatMap(user -> Mono.error(noRight(link.dialect(), user, error)));
             case READ_ONLY -> Mono.error(readOnly(error));
-            case DUPLICATE, CONFLICT, OTHER ->
+            case DUPLICATE, CONFLICT, NOT_UNDERSTOOD, OTHER ->
                 Mono.error(failure("A statement on the table reactor_raft has failed", error));
         };
     }

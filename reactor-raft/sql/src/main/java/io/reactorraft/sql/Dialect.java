@@ -100,17 +100,31 @@ enum Dialect {
     }
 
     /**
-     * Returns a condition for each statement that writes. On PostgreSQL it is always true, and makes this one commit synchronous, also
-     * behind a pooler. On MySQL it is false on a read-only server, to which a privileged user could still write.
+     * Returns a condition for each statement that writes. On PostgreSQL it is always true, and makes this one commit wait for the disks of
+     * the primary and of its synchronous standby, also behind a pooler. It also lets the {@linkplain #requireNoWarning warning} of a
+     * cancelled wait through. On MySQL it is false on a read-only server, to which a privileged user could still write.
      */
     String mayWrite() {
         return switch (this) {
             case POSTGRESQL ->
-                "CASE WHEN current_setting('synchronous_commit') = 'off'"
-                        + " THEN set_config('synchronous_commit', 'on', true) ELSE '' END IS NOT NULL";
+                "(CASE WHEN current_setting('synchronous_commit') IN ('on', 'remote_apply') THEN ''"
+                        + " ELSE set_config('synchronous_commit', 'on', true) END"
+                        + " || CASE WHEN current_setting('client_min_messages') <> 'error' THEN ''"
+                        + " ELSE set_config('client_min_messages', 'warning', true) END) IS NOT NULL";
             case MYSQL -> isPrimary;
             case H2 -> "TRUE";
         };
+    }
+
+    /**
+     * Throws if this message of PostgreSQL makes a write doubtful. If somebody cancels a commit that waits for its standby, the server
+     * reports a success, and only warns. That warning has no code of its own, and its text is translated.
+     */
+    static void requireNoWarning(@Nullable String sqlState, @Nullable String message) {
+        if (sqlState != null && sqlState.startsWith("01")) {
+            throw new DatabaseException(
+                    "The database has answered a write with a warning, so its standby may lack that write: " + message);
+        }
     }
 
     /** Returns an insert of one row. Its parameters are the version, the content, the group and the name. */
@@ -149,7 +163,9 @@ enum Dialect {
             case POSTGRESQL ->
                 "SELECT CASE WHEN (SELECT relpersistence FROM pg_class WHERE oid = to_regclass('reactor_raft')) <> 'p'"
                         + " THEN 'the table reactor_raft is unlogged. Run ALTER TABLE reactor_raft SET LOGGED'"
-                        + " WHEN current_setting('fsync') = 'off' THEN 'commits are not flushed. Set fsync=on' END";
+                        // Neon's servers need no fsync, because a commit waits until other machines have flushed it.
+                        + " WHEN current_setting('fsync') = 'off' AND COALESCE(current_setting('neon.timeline_id', true), '') = ''"
+                        + " THEN 'commits are not flushed. Set fsync=on' END";
             // MariaDB's value 3 also flushes the commit itself, so that it does not depend on the binary log.
             case MYSQL ->
                 "SELECT CASE WHEN @@global.innodb_flush_log_at_trx_commit NOT IN (1, 3)"
@@ -245,6 +261,7 @@ enum Dialect {
                     case "23505", "42P07", "42710" -> Fault.DUPLICATE;
                     case "40001", "40P01" -> Fault.CONFLICT;
                     case "25006" -> Fault.READ_ONLY;
+                    case "0A000", "42601", "42704", "42883" -> Fault.NOT_UNDERSTOOD;
                     default -> Fault.OTHER;
                 };
             case MYSQL ->
@@ -254,6 +271,7 @@ enum Dialect {
                     case 1062 -> Fault.DUPLICATE;
                     case 1020, 1213 -> Fault.CONFLICT;
                     case 1290, 1792, 1836 -> Fault.READ_ONLY;
+                    case 1064, 1193, 1235, 1305 -> Fault.NOT_UNDERSTOOD;
                     default -> Fault.OTHER;
                 };
             case H2 ->

@@ -15,5 +15,9 @@ enum Fault {
     /** The database has rolled the statement back in favour of a concurrent transaction, so a retry may succeed. */
     CONFLICT,
     READ_ONLY,
+
+    /** The server lacks a syntax, a function or a setting that the statement uses. */
+    NOT_UNDERSTOOD,
+
     OTHER
 }

@@ -5,6 +5,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
+import java.sql.SQLWarning;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -107,7 +108,14 @@ final class JdbcLink implements Link {
 
     @Override
     public Mono<Long> update(String sql, Object... parameters) {
-        return threads.call(() -> execute(sql, parameters, statement -> (long) statement.executeUpdate()));
+        return threads.call(() -> execute(sql, parameters, statement -> {
+            long rows = statement.executeUpdate();
+            SQLWarning first = dialect == Dialect.POSTGRESQL ? statement.getWarnings() : null;
+            for (SQLWarning each = first; each != null; each = each.getNextWarning()) {
+                Dialect.requireNoWarning(each.getSQLState(), each.getMessage());
+            }
+            return rows;
+        }));
     }
 
     @Override

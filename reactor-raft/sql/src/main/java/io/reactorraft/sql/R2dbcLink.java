@@ -131,8 +131,18 @@ final class R2dbcLink implements Link {
 
     @Override
     public Mono<Long> update(String sql, Object... parameters) {
-        return threads.subscribe(
-                execute(sql, parameters).concatMap(Result::getRowsUpdated).reduce(0L, Long::sum));
+        return threads.subscribe(execute(sql, parameters)
+                .map(result -> dialect == Dialect.POSTGRESQL ? result.filter(R2dbcLink::requireNoWarning) : result)
+                .concatMap(Result::getRowsUpdated)
+                .reduce(0L, Long::sum));
+    }
+
+    /** Only a filter sees the warnings of a result, and leaves its errors to the driver. It lets every segment pass. */
+    private static boolean requireNoWarning(Result.Segment segment) {
+        if (segment instanceof Result.Message message) {
+            Dialect.requireNoWarning(message.sqlState(), message.message());
+        }
+        return true;
     }
 
     @Override

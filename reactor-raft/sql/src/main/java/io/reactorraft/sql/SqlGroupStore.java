@@ -11,7 +11,7 @@ import reactor.core.publisher.Mono;
  * <p>The store obtains one connection on first use and keeps it, so an exhausted pool does not delay later calls. It
  * replaces a connection that fails, hangs, or is 30 minutes old. Statements are auto-committed, outside the caller's
  * transaction. A read-only server confirms no write, whatever the user's privileges. On PostgreSQL, each write is
- * committed synchronously, even with {@code synchronous_commit=off}.
+ * committed synchronously, also on a synchronous standby, whatever {@code synchronous_commit} says.
  *
  * <p>A call fails with a {@link SchemaException} if the table, its key or a privilege is missing, with an
  * {@link UnsupportedDatabaseException} if the database is not supported, and otherwise with a

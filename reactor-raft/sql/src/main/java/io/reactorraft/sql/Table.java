@@ -181,12 +181,21 @@ abstract class Table implements SqlGroupStore, NonBlockingStore {
         return call(link -> namesOf(link, group)).flatMapIterable(names -> names);
     }
 
+    @Override
+    public Flux<String> groupsWith(String name) {
+        return call(link -> list(link, "group_name", "record_name = ?", name)).flatMapIterable(groups -> groups);
+    }
+
     private static Mono<List<String>> namesOf(Link link, String group) {
+        return list(link, "record_name", "group_name = ?", group);
+    }
+
+    private static Mono<List<String>> list(Link link, String column, String condition, String value) {
         Dialect dialect = link.dialect();
         return link.query(
-                        dialect.select("record_name", "group_name = ?"),
+                        dialect.select(column, condition),
                         List.of(String.class, dialect.nameType()),
-                        dialect.encode(group))
+                        dialect.encode(value))
                 .map(rows -> requirePrimary(rows).stream()
                         .flatMap(row -> row.get(1, Object.class).stream())
                         .map(dialect::decode)
@@ -210,9 +219,7 @@ abstract class Table implements SqlGroupStore, NonBlockingStore {
 
     @Override
     public Mono<String> whyNotDurable() {
-        return call(link -> link.query(link.dialect().lossQuery(), List.of(String.class))
-                .flatMap(rows -> Mono.justOrEmpty(rows.get(0).get(0, String.class)))
-                .map(why -> "A crash of the database could lose acknowledged writes, because " + why));
+        return call(Fitness::whyNotDurable);
     }
 
     @Override
@@ -267,13 +274,17 @@ abstract class Table implements SqlGroupStore, NonBlockingStore {
     @Override
     public Mono<Void> check() {
         // Run each kind of statement on no rows, so that the database checks every right and nothing changes.
-        return call(link -> namesOf(link, "")
-                .then(requireKey(link))
-                .then(link.update(link.dialect().insert("(group_name, record_name, version, content) " + NO_ROWS)))
-                .then(link.update(
-                        "UPDATE reactor_raft SET version = version, content = content WHERE group_name = '' AND 1 = 0"))
-                .then(link.update("DELETE FROM reactor_raft WHERE group_name = '' AND 1 = 0"))
-                .then());
+        return call(link -> Fitness.ifSupported(
+                link,
+                namesOf(link, "")
+                        .then(requireKey(link))
+                        .then(link.update(
+                                link.dialect().insert("(group_name, record_name, version, content) " + NO_ROWS)))
+                        .then(
+                                link.update(
+                                        "UPDATE reactor_raft SET version = version, content = content WHERE group_name = '' AND 1 = 0"))
+                        .then(link.update("DELETE FROM reactor_raft WHERE group_name = '' AND 1 = 0"))
+                        .then()));
     }
 
     @Override

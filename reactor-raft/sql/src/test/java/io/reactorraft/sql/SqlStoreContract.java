@@ -255,4 +255,15 @@ abstract class SqlStoreContract extends GroupStoreContract {
         expect(store.isEmbedded(), embedded);
         assertThat(store.host().block(SOON)).isEqualTo(embedded || api == Api.R2DBC ? null : "127.0.0.1");
     }
+
+    @Test
+    void theGroupsWithARecordAreListed() {
+        SqlGroupStore store = unpooled(database);
+        expect(write(store, 1), true);
+        expect(store.replace("Bücher/default", "n", GroupStore.ABSENT, value(1, "text")), true);
+        expect(store.replace("other", "m", GroupStore.ABSENT, value(1, "text")), true);
+
+        expect(store.groupsWith("n").collectSortedList(), List.of("Bücher/default", "g"));
+        expect(store.groupsWith("none").collectList(), List.of());
+    }
 }

@@ -1,9 +1,8 @@
 package io.reactorraft.internal.discovery;
 
-import io.reactorraft.ReadinessConfig;
+import io.reactorraft.StoreDiscovery;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,8 +18,9 @@ import org.slf4j.LoggerFactory;
  *
  * <ul>
  *   <li>It has caught up with a leader. In a store, it has also waited for a vote that is due.
- *   <li>Early readiness is on, and for several rounds each address knew no leader or refused the connection.
- *   <li>It has seen no sign of a group for a long time, which is called its patience.
+ *   <li>In a store, which has the state: it only waits for the lease of a failed group, and can use what is stored.
+ *   <li>In a declared first rollout: for several rounds, each address knew no leader or refused the connection.
+ *   <li>In a declared first rollout: it has seen no sign of a group for a longer time, which is called its patience.
  * </ul>
  *
  * <p>Both searches, and the watch of the list, report the result of their rounds here. The <i>settle time</i> is how
@@ -35,11 +35,8 @@ public final class RolloutReadiness {
      */
     static final Duration MIN_WAIT = Duration.ofSeconds(5);
 
-    /**
-     * The default patience. It is eight minutes with the default settle time, and Kubernetes gives a rollout up after
-     * ten minutes.
-     */
-    static final int PATIENCE_IN_SETTLE_TIMES = 12;
+    /** A service mesh, or a policy that drops packets, hides that the old instances of a first rollout have no node. */
+    static final int PATIENCE_IN_SETTLE_TIMES = 3;
 
     /**
      * The most time that is counted between two rounds. A longer break proves nothing, because the instance asked no
@@ -54,6 +51,7 @@ public final class RolloutReadiness {
 
     private final Instance instance;
     private final InstanceList listing;
+    private final boolean isFirstRollout;
     private final boolean mayBeEarly;
     private final Duration patience;
 
@@ -76,12 +74,11 @@ public final class RolloutReadiness {
 
     public RolloutReadiness(Instance instance, InstanceList listing) {
         InstanceSettings settings = instance.settings();
-        ReadinessConfig config = settings.discovery().readiness();
         this.instance = instance;
         this.listing = listing;
-        this.mayBeEarly = config.early();
-        this.patience =
-                Objects.requireNonNullElse(config.patience(), settings.settle().multipliedBy(PATIENCE_IN_SETTLE_TIMES));
+        this.isFirstRollout = settings.discovery().isFirstRollout();
+        this.mayBeEarly = isFirstRollout || settings.discovery() instanceof StoreDiscovery;
+        this.patience = settings.settle().multipliedBy(PATIENCE_IN_SETTLE_TIMES);
     }
 
     /** Records a round that found no leader, and judges how much that round proves. */
@@ -106,8 +103,10 @@ public final class RolloutReadiness {
 
     /** Records a round that did not show whether there is a leader. Such a round counts only towards the patience. */
     public void cannotTell() {
-        reason = "It cannot rule out that a group runs, so it is not ready until it has the state, or its patience of "
-                + patience.toSeconds() + " s is over.";
+        reason = "It cannot rule out that a group runs, so it is not ready until it has the state"
+                + (isFirstRollout
+                        ? ", or has seen no sign of a group for " + patience.toSeconds() + " s."
+                        : ". If this rollout adds Raft to the application, set reactor-raft.discovery.first-rollout=true for it.");
         withoutDoubt.end();
         decide();
     }
@@ -115,13 +114,13 @@ public final class RolloutReadiness {
     private void decide() {
         withoutSignOfGroup.extend();
         boolean isOver = withoutDoubt.hasLasted(MIN_WAIT)
-                || (withoutSignOfGroup.hasLasted(MIN_WAIT) && withoutSignOfGroup.hasLasted(patience));
+                || (isFirstRollout && withoutSignOfGroup.hasLasted(MIN_WAIT) && withoutSignOfGroup.hasLasted(patience));
         if (isOver && !goesOnWithoutState && isListKnown()) {
             goesOnWithoutState = true;
             listing.becameReady();
-            if (!hasCaughtUp && !withoutDoubt.hasLasted(MIN_WAIT)) {
+            if (!hasCaughtUp && isFirstRollout) {
                 LOG.warn(
-                        "{} is ready without a state, since its patience is over. If a group runs, a rollout may now lose its state",
+                        "{} is ready without a group, as a first rollout needs. Remove that setting afterwards, or a later rollout may lose the state",
                         instance.settings().groupId());
             }
         }

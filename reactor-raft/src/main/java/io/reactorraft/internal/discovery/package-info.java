@@ -78,9 +78,9 @@
  *
  * <h2>Readiness</h2>
  *
- * <p>An instance becomes ready if it has seen no sign of a group for the whole readiness timeout. A rejected handshake
+ * <p>In a first rollout, an instance becomes ready if it has seen no sign of a group for three settle times. A rejected handshake
  * is such a sign, and so is a request from a member that has a leader. A period of failing lookups counts as at most
- * 10 s towards the timeout. An instance that has never appeared on the address list always waits for the settle time
+ * 10 s towards that time. An instance that has never appeared on the address list always waits for the settle time
  * before it reports ready.
  *
  * <p>A transport reports a refused connection or handshake with a {@code DialRefusedException}. Discovery draws no

@@ -164,6 +164,11 @@ public final class MemberLease implements GroupLease {
         return electedTerm != 0;
     }
 
+    /** Returns the ids of all members while this member leads and holds the lease, and no id otherwise. */
+    public Set<String> ledMembers() {
+        return holds(electedTerm) ? member().applier().view().roster().members().keySet() : Set.of();
+    }
+
     /** Returns whether this member has won an election, and gets on towards its first renewal. A halted member never gets there. */
     public boolean isBeginning() {
         LeaseRenewals own = renewals;

@@ -2,6 +2,7 @@ package io.reactorraft.internal.groupstore;
 
 import io.reactorraft.internal.threads.SerialQueue;
 import io.reactorraft.spi.GroupStore;
+import java.util.List;
 import java.util.function.Consumer;
 import reactor.core.publisher.Mono;
 
@@ -25,7 +26,7 @@ public final class StoreAccess {
     private final BackupLoader backups;
     private final ClaimReader claims;
     private final JoinSecrets secrets;
-    private final StoredCertificate certificate;
+    private final StoredCertificates certificates;
 
     /** Creates the objects without calling the store. The callback {@code fatal} ends the node with an error. */
     public StoreAccess(StoreContext context, GroupStore store, String clusterId, Consumer<Throwable> fatal) {
@@ -41,7 +42,7 @@ public final class StoreAccess {
         this.backups = new BackupLoader(context, states);
         this.claims = new ClaimReader(context, blobs);
         this.secrets = new JoinSecrets(context);
-        this.certificate = new StoredCertificate(calls);
+        this.certificates = new StoredCertificates(calls);
     }
 
     public StoreHealth health() {
@@ -60,8 +61,8 @@ public final class StoreAccess {
         return loader;
     }
 
-    public StoredCertificate certificate() {
-        return certificate;
+    public StoredCertificates certificates() {
+        return certificates;
     }
 
     public BackupLoader backups() {
@@ -71,6 +72,15 @@ public final class StoreAccess {
     /** Emits the result of {@link GroupStore#whyNotDurable} on the control queue. */
     public Mono<String> whyNotDurable() {
         return calls.whyNotDurable();
+    }
+
+    /** Emits the names of the other groups in the store if this group has no record yet, and otherwise an empty list. */
+    public Mono<List<String>> groupsBesideANewOne() {
+        return calls.read(SharedRecord.NAME)
+                .map(own -> List.<String>of())
+                .switchIfEmpty(calls.groupsWith(SharedRecord.NAME))
+                // Another instance may have begun this group meanwhile.
+                .map(groups -> groups.contains(calls.group()) ? List.of() : groups);
     }
 
     /** Emits the result of {@link GroupStore#host} on the control queue. */

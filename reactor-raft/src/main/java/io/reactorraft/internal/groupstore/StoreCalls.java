@@ -64,6 +64,10 @@ record StoreCalls(StoreContext context, GroupStore store, String group, CallQueu
         return call(() -> store.names(group).collectSortedList());
     }
 
+    Mono<List<String>> groupsWith(String name) {
+        return call(() -> store.groupsWith(name).collectSortedList());
+    }
+
     Mono<String> host() {
         return call(store::host);
     }

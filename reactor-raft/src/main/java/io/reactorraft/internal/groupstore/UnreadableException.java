@@ -16,7 +16,7 @@ public final class UnreadableException extends RuntimeException {
     }
 
     static UnreadableException damaged(String record, String how) {
-        String cure = record.equals(StoredCertificate.NAME)
+        String cure = record.equals(StoredCertificates.NAME) || record.equals(StoredCertificates.SHARED)
                 ? "Delete that record, and the instances create a new one"
                 : "Restore all records of the group from one backup, or " + reset(record);
         return new UnreadableException("the record '" + record + "' is damaged: " + how + ". " + cure, null);

@@ -63,9 +63,4 @@ public final class ElectionOnly implements StateMachine<Void, Void>, FirstStateM
     public boolean needsOneThread() {
         return false;
     }
-
-    @Override
-    public boolean acceptsLoss() {
-        return true;
-    }
 }

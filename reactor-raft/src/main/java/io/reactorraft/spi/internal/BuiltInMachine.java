@@ -3,11 +3,6 @@ package io.reactorraft.spi.internal;
 /** What only this project's own state machines tell their node. Their codecs run no code of the application, so an event loop may call them. */
 public interface BuiltInMachine {
 
-    /** Whether it is made for a group with discovery, and so needs no {@code stateMayBeLost()}. */
-    default boolean acceptsLoss() {
-        return false;
-    }
-
     /**
      * Whether no later group needs this command from the log, so that its commit need not wait for a database. Such a command is still
      * stored, in its order, before any later command that waits.

@@ -53,7 +53,7 @@ abstract class CoordinationContract {
     /** Holds the lock until the test ends, or the answer is disposed of. */
     private Disposable keep(FencedLock lock) {
         Sinks.One<Grant> granted = Sinks.one();
-        Disposable holding = lock.hold(grant -> Mono.never().doFirst(() -> granted.tryEmitValue(grant)))
+        Disposable holding = lock.holdUntilCancelled(grant -> Mono.never().doFirst(() -> granted.tryEmitValue(grant)))
                 .subscribe(never -> {}, granted::tryEmitError);
         running.add(holding);
         await(granted.asMono());

@@ -184,7 +184,7 @@ class JavaClientCampaignTest {
                     .subscribe(wrong -> faults.add(id + " was told " + wrong), error -> faults.add(id + ": " + error));
             Disposable lock = own.coordination()
                     .lock(id)
-                    .hold(Mono.never().doOnSubscribe(begun -> held.tryEmitEmpty()))
+                    .holdUntilCancelled(_ -> Mono.never().doOnSubscribe(begun -> held.tryEmitEmpty()))
                     .doOnError(held::tryEmitError)
                     .subscribe(nothing -> {}, error -> faults.add(id + ": " + error));
             work = Disposables.composite(watch, lock);

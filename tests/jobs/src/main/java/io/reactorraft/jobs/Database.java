@@ -65,8 +65,16 @@ final class Database implements AutoCloseable {
 
     /** The pieces of claims that are not the first of their base. */
     long furtherPiecesOfClaims() {
-        String sql =
-                "SELECT COUNT(*) AS Value FROM reactor_raft WHERE record_name LIKE 'claims-%' AND record_name NOT LIKE '%-0'";
+        return count("record_name LIKE 'claims-%' AND record_name NOT LIKE '%-0'");
+    }
+
+    /** Whether the table has the private key that members of release 0.8 share. */
+    boolean hasSharedKey() {
+        return count("record_name = 'certificate'") > 0;
+    }
+
+    private long count(String condition) {
+        String sql = "SELECT COUNT(*) AS Value FROM reactor_raft WHERE " + condition;
         return isMariadb
                 ? onMariadb(connection -> numbers(connection, sql).single())
                 : Objects.requireNonNull(postgres().queryForObject(sql, Long.class));

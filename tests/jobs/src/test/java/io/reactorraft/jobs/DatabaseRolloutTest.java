@@ -52,7 +52,11 @@ class DatabaseRolloutTest {
             beginWrites(replicas.running());
             awaitFurtherPieces(replicas);
 
+            assertThat(replicas.database().hasSharedKey()).isTrue();
             roll(replicas, replicas.running(), Build.TODAY);
+            Instance.await(
+                    "a table without the private key",
+                    () -> !replicas.database().hasSharedKey());
             if (Campaigns.areFull()) {
                 restartAll(replicas, released, size);
                 restartAll(replicas, Build.TODAY, size);

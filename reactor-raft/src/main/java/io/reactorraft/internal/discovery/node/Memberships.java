@@ -361,14 +361,6 @@ final class Memberships<C, R> implements SelfManagedGroup, MembershipRun.Owner<C
     }
 
     @Override
-    public boolean refusesWrites() {
-        InstanceSettings settings = instance.settings();
-        return instanceState.store() == null
-                && !settings.isStandalone()
-                && !settings.durability().mayBeLost();
-    }
-
-    @Override
     public boolean hasAllClaims() {
         return current.origin().filter(GroupOrigin::getHasAllClaims).isPresent();
     }

@@ -123,7 +123,7 @@ public final class JoinOrTakeover {
         return group;
     }
 
-    /** Runs rounds until a round decides to join or has taken the record over. An error only ends its own round. */
+    /** Runs rounds until a round decides to join or has taken the record over. An error that may pass only ends its own round. */
     Mono<Decision> run(DiscoveryRequests questions) {
         // Once the lease has run out, the time spent waiting for answers counts as time without a renewal, up to the
         // timeout of the questions. If a leader has renewed meanwhile, the takeover's compare-and-set fails.
@@ -141,7 +141,7 @@ public final class JoinOrTakeover {
                 })
                 .doOnSuccess(decision -> store.health().publish(instance.logPrefix(id)))
                 .doOnError(this::failed)
-                .onErrorComplete();
+                .onErrorComplete(JoinOrTakeover::mayPass);
         return instance.untilEmitted(round, PAUSE).doOnNext(decision -> {
             group = decision instanceof Decision.Join join
                     ? join.group()
@@ -152,17 +152,18 @@ public final class JoinOrTakeover {
         });
     }
 
+    /** Whether it is worth waiting for the store after this error. A database that is not supported stays so. */
+    static boolean mayPass(Throwable error) {
+        return !(error instanceof UnsupportedOperationException);
+    }
+
     /**
-     * Reports that the store does not answer, or has a record that this program cannot read. An unreadable record keeps
-     * the instance unready without a time limit, so that a rollout does not go on with such a program.
+     * Reports that the store does not answer, or has a record that this program cannot read. The instance stays unready, so that a rollout
+     * does not go on with such a program.
      */
     void failed(Throwable error) {
         store.health().failed(error);
-        if (error instanceof UnreadableException) {
-            instanceState.readiness().signOfGroup();
-        } else {
-            instanceState.readiness().cannotTell();
-        }
+        instanceState.readiness().signOfGroup();
         waits("It waits for the store.", List.of());
         store.health().publish(instance.logPrefix(id));
     }

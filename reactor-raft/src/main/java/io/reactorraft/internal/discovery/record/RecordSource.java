@@ -13,13 +13,15 @@ import io.reactorraft.internal.discovery.InstanceState;
 import io.reactorraft.internal.groupstore.MemberLease;
 import io.reactorraft.internal.groupstore.ShutdownSave;
 import io.reactorraft.internal.groupstore.StoreAccess;
-import io.reactorraft.internal.groupstore.StoredCertificate;
+import io.reactorraft.internal.groupstore.StoredCertificates;
 import io.reactorraft.internal.node.LocalNode;
 import io.reactorraft.internal.state.AppliedView;
 import io.reactorraft.proto.SearchNote;
+import io.reactorraft.spi.MemberCertificates;
 import io.reactorraft.spi.SettingRefusedException;
-import io.reactorraft.spi.SharedCertificate;
+import io.reactorraft.spi.StartRefusedException;
 import io.reactorraft.spi.Transport;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -37,13 +39,15 @@ import reactor.core.publisher.Mono;
  */
 public final class RecordSource implements GroupSource {
 
+    private static final int MAX_NAMED_GROUPS = 10;
+
     private final Instance instance;
     private final InstanceState instanceState;
     private final StoreAccess store;
     private final String id;
     private final JoinOrTakeover search;
     private final MemberLease lease;
-    private final Disposable.Swap followsCertificate = Disposables.swap();
+    private final Disposable.Swap followsCertificates = Disposables.swap();
 
     public RecordSource(
             Instance instance,
@@ -71,12 +75,13 @@ public final class RecordSource implements GroupSource {
                 .read()
                 .then(store.host())
                 .defaultIfEmpty("")
-                .onErrorResume(error -> {
+                .onErrorResume(JoinOrTakeover::mayPass, error -> {
                     search.failed(error);
                     waits.run();
                     return Mono.empty();
                 })
-                .flatMap(host -> ChosenAddress.towards(host, instance.settings().listen(), fixedPort()))
+                .flatMap(host -> ChosenAddress.towards(
+                        host, instance.settings().listen(), discovery().port()))
                 .publishOn(instance.control());
         return Mono.fromSupplier(instanceState.listing()::address)
                 .switchIfEmpty(instance.untilEmitted(chosen, JoinOrTakeover.PAUSE))
@@ -86,21 +91,21 @@ public final class RecordSource implements GroupSource {
     /** Checks the store before the first write, which a store with wrong settings might refuse forever. */
     @Override
     public Mono<Void> secure(Transport transport, Runnable waits) {
-        SharedCertificate shared = transport.sharedCertificate();
-        if (shared == null) {
+        MemberCertificates tls = transport.memberCertificates();
+        if (tls == null) {
             return Mono.empty();
         }
-        StoredCertificate certificate = store.certificate();
-        Mono<Void> first = requireDurable(waits)
-                .then(untilAnswered(certificate.refresh(shared).thenReturn(true), waits))
+        StoredCertificates certificates = store.certificates();
+        Mono<Void> first = requireFit(waits)
+                .then(untilAnswered(certificates.enter(tls, id).thenReturn(true), waits))
                 .then();
-        return Mono.defer(() -> certificate.handTo(shared) ? Mono.<Void>empty() : first)
-                .doOnSuccess(known -> followsCertificate.update(certificate.follow(shared)))
+        return Mono.defer(() -> certificates.handTo(tls) ? Mono.<Void>empty() : first)
+                .doOnSuccess(known -> followsCertificates.update(certificates.follow(tls, id, lease::ledMembers)))
                 .subscribeOn(instance.control());
     }
 
     private <T> Mono<T> untilAnswered(Mono<T> call, Runnable waits) {
-        Mono<T> attempt = call.onErrorResume(error -> {
+        Mono<T> attempt = call.onErrorResume(JoinOrTakeover::mayPass, error -> {
             search.failed(error);
             waits.run();
             return Mono.empty();
@@ -108,8 +113,8 @@ public final class RecordSource implements GroupSource {
         return instance.untilEmitted(attempt, JoinOrTakeover.PAUSE);
     }
 
-    private int fixedPort() {
-        return ((StoreDiscovery) instance.settings().discovery()).port();
+    private StoreDiscovery discovery() {
+        return (StoreDiscovery) instance.settings().discovery();
     }
 
     /**
@@ -120,7 +125,7 @@ public final class RecordSource implements GroupSource {
     public boolean givesPortUp() {
         String listen = instance.settings().listen();
         boolean isFreeToChoose = instance.settings().address() == null
-                && (listen == null ? fixedPort() == 0 : ChosenAddress.takesAnyPort(listen));
+                && (listen == null ? discovery().port() == 0 : ChosenAddress.takesAnyPort(listen));
         if (isFreeToChoose) {
             instanceState.listing().chose(null);
         }
@@ -135,7 +140,32 @@ public final class RecordSource implements GroupSource {
 
     @Override
     public Mono<Decision> search(DiscoveryRequests questions) {
-        return requireDurable(() -> {}).then(search.run(questions));
+        return requireFit(() -> {}).then(search.run(questions));
+    }
+
+    private Mono<Void> requireFit(Runnable waits) {
+        return requireDurable(waits).then(requireNoSecondGroup(waits));
+    }
+
+    private Mono<Void> requireNoSecondGroup(Runnable waits) {
+        if (!discovery().refusesSecondGroup()) {
+            return Mono.empty();
+        }
+        return untilAnswered(store.groupsBesideANewOne(), waits)
+                .filter(others -> !others.isEmpty())
+                .flatMap(others -> Mono.error(secondGroup(others)));
+    }
+
+    private StartRefusedException secondGroup(List<String> others) {
+        String name = instance.settings().clusterId();
+        String named = String.join(", ", others.subList(0, Math.min(others.size(), MAX_NAMED_GROUPS)));
+        return new StartRefusedException(
+                StartRefusedException.Kind.SECOND_GROUP,
+                "'" + name + "/" + instance.settings().groupId()
+                        + "' would begin a new and empty group, and the store already has " + named
+                        + (others.size() > MAX_NAMED_GROUPS ? " and more" : "")
+                        + ". If the application was renamed, set its cluster id to the former name, which stands before the slash."
+                        + " If it is a further application, set its cluster id to '" + name + "'");
     }
 
     /** The store is asked until it answers. */
@@ -195,6 +225,6 @@ public final class RecordSource implements GroupSource {
 
     @Override
     public void close() {
-        followsCertificate.dispose();
+        followsCertificates.dispose();
     }
 }

@@ -22,8 +22,9 @@ import java.lang.annotation.Target;
  * separate election among the instances. Use different names to spread jobs over your instances. The name may contain placeholders and
  * expressions, as in {@code @LeaderOnly("sync-${region}")}.
  *
- * <p>On the other instances, a call does nothing and returns null, an empty {@code Optional}, or an empty publisher. A
- * WebFlux or MVC handler method responds with status 503 instead.
+ * <p>On the other instances, the method does not run. If Spring itself has fired it, as a scheduled method, an event listener or a runner,
+ * nothing else happens. A WebFlux or MVC handler method responds with status 503. Any other caller gets
+ * {@link io.reactorraft.RaftException.NotLeader}, which is thrown, or is the error of the returned publisher or future.
  *
  * <p>With {@code @Scheduled}, the method is a <em>remembered</em> job, whose runs the group records. Each firing
  * (scheduled time) starts at most once, and a firing that was missed while there was no leader runs later.
@@ -31,7 +32,8 @@ import java.lang.annotation.Target;
  * skipped or cancelled, the run is recorded as aborted. With {@link #remember} set to false, each instance has its own
  * timer, and only the leader's calls do the work.
  *
- * <p>A returned publisher is subscribed to only while this instance is the leader, and is cancelled when it loses the leadership. However,
+ * <p>A returned publisher is subscribed to only while this instance is the leader, and is cancelled when it loses the leadership. Unless
+ * Spring has fired the method, the publisher then fails with {@link io.reactorraft.RaftException.OutcomeUnknown}. However,
  * if only the group's lease in its discovery database expires, a run of a remembered job continues for as long as this instance's session
  * lasts.
  *
@@ -42,7 +44,7 @@ import java.lang.annotation.Target;
  * {@code Coordination.leadership(name).grant()} instead.
  *
  * <p>The application fails to start if the annotation cannot work: if the method is private, static or final, if it is
- * a listener that would acknowledge the messages that it skips, or if an unguarded method of the same object calls it,
+ * a listener of a message broker, or if an unguarded method of the same object calls it,
  * which bypasses Spring's proxy.
  *
  * <h2>Where the annotation applies</h2>
@@ -53,7 +55,7 @@ import java.lang.annotation.Target;
  *
  * <p>Startup also fails if the method is a {@code @Bean} method or returns a primitive type, if its class is final, if
  * the bean is created too early to be proxied, or if a placeholder cannot be resolved. It fails for functional routes,
- * GraphQL handlers and actuator write operations, because a skipped call would count as a success. An attribute that
+ * GraphQL handlers and actuator write operations. An attribute that
  * has no effect only causes a warning.
  *
  * <p>The check for calls on the same object follows private methods, lambdas, anonymous classes, superclasses and
@@ -65,6 +67,9 @@ import java.lang.annotation.Target;
  *
  * <ul>
  *   <li>Several {@code @Scheduled} annotations on one method create separate jobs, which may run at the same time.
+ *   <li>Each job has a thread of its own, unless the application defines a {@code TaskScheduler}, or names one in {@code @Scheduled}.
+ *   <li>When the clocks change, a recorded job fires once for each local time of its cron expression: at the end of a gap, and in the first
+ *       of two equal hours. An expression that fires in every hour keeps its real intervals instead.
  *   <li>The default zone of a cron expression is that of the scheduler's clock, or else that of the JVM.
  *   <li>If the owner's clock is behind the log's time, a run waits up to 10 s for that clock to reach the scheduled
  *       time.
@@ -81,11 +86,9 @@ import java.lang.annotation.Target;
  *
  * <ul>
  *   <li>It is cancelled, or the session ends before the outcome is recorded.
- *   <li>It returns normally after a {@code @LeaderOnly} call within it was skipped or cancelled. Without the leadership
+ *   <li>A {@code @LeaderOnly} call within it was skipped or cancelled, whether or not the run catches that error. Without the leadership
  *       or the database lease, such calls are skipped, except for a publisher within the job's own publisher. A call on
- *       another thread, such as an event loop, does not show to which run it belongs. If it is skipped because a
- *       leadership was lost, every run of that leadership that is in progress is aborted. During a planned handover, it
- *       is skipped without aborting a run, so make it on the job's thread or return it as a publisher. A run in
+ *       another thread, such as an event loop, does not show to which run it belongs, so its error counts like any other. A run in
  *       which a call was skipped or cancelled stays aborted, even if it reports a late outcome.
  *   <li>A shutdown interrupts it. On a thread pool, this applies even if the run ignores the interrupt.
  *   <li>It throws during a shutdown, and either {@code leader-only.stop-timeout} has expired or an executor has

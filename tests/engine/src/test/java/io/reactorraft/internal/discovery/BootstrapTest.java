@@ -82,6 +82,7 @@ class BootstrapTest {
 
     @Test
     void instancesWaitForASilentAddressUntilAnyInstanceGetsAWaiver() {
+        pods.isFirstRollout = true;
         pods.listed.add("10.9.9.9:7001");
         List<Pod> all = List.of(pods.start(), pods.start());
         Pod worse = all.stream().max(Comparator.comparing(pod -> pod.node.id())).orElseThrow();
@@ -256,6 +257,7 @@ class BootstrapTest {
 
     @Test
     void instancesThatAreListedOnlyOnceTheyAreReadyNeverBootstrap() {
+        pods.isFirstRollout = true;
         Pod pod = pods.add(1);
         pods.listed.clear();
         pods.start(pod);
@@ -276,6 +278,7 @@ class BootstrapTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void instancesThatAreListedOnlyAfterASlowStartOfTheApplicationNeverBootstrap(boolean tellsOfItsReadiness) {
+        pods.isFirstRollout = true;
         Pod pod = pods.add(1);
         pods.listed.clear();
         pods.start(pod);
@@ -296,6 +299,7 @@ class BootstrapTest {
     @ParameterizedTest
     @ValueSource(ints = {2, RolloutReadiness.PATIENCE_IN_SETTLE_TIMES + InstanceList.SETTLE_TIMES_AFTER_READINESS + 1})
     void instancesWhoseListComesLateSettleAnew(int settleTimes) {
+        pods.isFirstRollout = true;
         Pod pod = pods.add(1);
         pods.listed.clear();
         pods.start(pod);

@@ -9,7 +9,6 @@ import io.reactorraft.GroupBegan;
 import io.reactorraft.Leadership;
 import io.reactorraft.RaftConfig;
 import io.reactorraft.RaftNode;
-import io.reactorraft.ReadinessConfig;
 import io.reactorraft.SelfManagedGroup;
 import io.reactorraft.StateMachine;
 import io.reactorraft.internal.discovery.node.SelfManagedNode;
@@ -78,7 +77,7 @@ final class Deployment {
 
     String clusterId = "test";
     Map<String, String> tags = Map.of();
-    ReadinessConfig readiness = ReadinessConfig.DEFAULT;
+    boolean isFirstRollout;
     Supplier<Map<String, StateMachine<?, ?>>> parts = Map::of;
     private final InMemoryNetwork network = new InMemoryNetwork(time, 1);
     private final Set<Pod> isolated = new LinkedHashSet<>();
@@ -121,7 +120,7 @@ final class Deployment {
             return new InstanceSettings(
                     clusterId,
                     "default",
-                    present.withReadiness(readiness),
+                    isFirstRollout ? present.forFirstRollout() : present,
                     own,
                     listen,
                     tags,

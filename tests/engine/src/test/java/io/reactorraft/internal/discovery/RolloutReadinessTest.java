@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.Alarm;
 import io.reactorraft.Discovery;
-import io.reactorraft.ReadinessConfig;
 import io.reactorraft.internal.discovery.Deployment.Pod;
 import java.time.Duration;
 import java.util.Set;
@@ -16,6 +15,7 @@ class RolloutReadinessTest {
 
     private static final Duration PATIENCE = Deployment.SETTLE.multipliedBy(RolloutReadiness.PATIENCE_IN_SETTLE_TIMES);
     private static final Duration ALMOST = PATIENCE.minusSeconds(2);
+    private static final Duration LONG = Duration.ofMinutes(11);
 
     private final Deployment pods = new Deployment();
     private final Pod old = pods.bootstrap(1).get(0);
@@ -40,21 +40,21 @@ class RolloutReadinessTest {
         pods.isolate(old);
         Pod pod = pods.start();
 
-        staysUnready(pod, ALMOST);
-        assertThat(pod.alarm(Alarm.Kind.NOT_FOUNDED)).contains(old.address, "not ready", "patience of 120 s");
+        staysUnready(pod, LONG);
+        assertThat(pod.alarm(Alarm.Kind.NOT_FOUNDED)).contains(old.address, "not ready", "first-rollout=true");
 
         pods.heal();
         becomesReadyWithTheState(pod);
     }
 
     @Test
-    void aNewInstanceBecomesReadyAfterThePatienceThatIsSet() {
-        pods.readiness = new ReadinessConfig(true, Duration.ofSeconds(30));
+    void aFirstRolloutGoesOnBesideSilentInstancesAfterItsPatience() {
+        pods.isFirstRollout = true;
         Pod pod = pods.add(1);
         pods.hanging.addAll(pods.listed);
         pods.start(pod);
 
-        staysUnready(pod, Duration.ofSeconds(30));
+        staysUnready(pod, PATIENCE);
         pods.pass(Duration.ofSeconds(6));
 
         assertThat(pod.isReady()).isTrue();
@@ -62,7 +62,8 @@ class RolloutReadinessTest {
     }
 
     @Test
-    void aNewInstanceStaysUnreadyForAsLongAsAHandshakeIsRefused() {
+    void evenAFirstRolloutWaitsForAsLongAsAHandshakeIsRefused() {
+        pods.isFirstRollout = true;
         pods.clusterId = "other";
         Pod pod = pods.start();
 
@@ -76,7 +77,8 @@ class RolloutReadinessTest {
     }
 
     @Test
-    void aNewInstanceStaysUnreadyForAsLongAsALeaderCalls() {
+    void evenAFirstRolloutWaitsForAsLongAsALeaderCalls() {
+        pods.isFirstRollout = true;
         pods.hanging.add(old.address);
 
         Pod pod = pods.start();
@@ -86,13 +88,14 @@ class RolloutReadinessTest {
     }
 
     @Test
-    void aNewInstanceWaitsOutAnEmptyListAndSpendsNoPatienceOnFailedLookUps() {
+    void aFirstRolloutWaitsOutAnEmptyListAndSpendsNoPatienceOnFailedLookUps() {
+        pods.isFirstRollout = true;
         Pod pod = pods.add(1);
         Discovery sound = pod.list;
         pods.listed.clear();
         pods.start(pod);
 
-        staysUnready(pod, PATIENCE.dividedBy(2));
+        staysUnready(pod, PATIENCE.dividedBy(4));
         pod.list = () -> Mono.error(new IllegalStateException("server failure"));
         staysUnready(pod, PATIENCE);
         pod.list = sound;
@@ -103,22 +106,20 @@ class RolloutReadinessTest {
     }
 
     @Test
-    void aNewInstanceIsReadyEarlyBesideAClosedPortUnlessThatIsSwitchedOff() {
+    void onlyAFirstRolloutIsReadyBesideAClosedPort() {
         old.kill();
-        Pod early = pods.start();
-        pods.readiness = new ReadinessConfig(false, null);
-        Pod careful = pods.start();
+        Pod ordinary = pods.start();
+        pods.isFirstRollout = true;
+        Pod declared = pods.start();
 
         pods.pass(RolloutReadiness.MIN_WAIT.plusSeconds(2));
 
-        assertThat(early.isReady()).isTrue();
-        staysUnready(careful, PATIENCE.minusSeconds(10));
-        pods.until(careful::isReady);
+        assertThat(declared.isReady()).isTrue();
+        staysUnready(ordinary, LONG);
     }
 
     @Test
-    void withoutEarlyReadinessANewInstanceWaitsOutAnOldListThatLacksAllMembers() {
-        pods.readiness = new ReadinessConfig(false, null);
+    void aNewInstanceWaitsOutAnOldListThatLacksAllMembers() {
         Pod pod = pods.add(1);
         pods.listed.remove(pod.address);
         pod.list = () -> Mono.just(Set.of(pod.address));

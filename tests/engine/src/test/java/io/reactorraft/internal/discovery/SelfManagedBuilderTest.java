@@ -20,12 +20,11 @@ class SelfManagedBuilderTest {
     private static final Duration LIMIT = Duration.ofMinutes(1);
 
     @Test
-    void theBuilderNeedsToBeToldThatAStateMayBeLost() {
+    void everyGroupWithAListNeedsItsLossAccepted() {
         assertThatThrownBy(() -> RaftNode.builder(NOBODY, new Words(1)).build())
-                .hasMessageContainingAll("Words", "stateMayBeLost()");
-        assertThatThrownBy(() ->
-                        RaftNode.builder(NOBODY).part("mine", new Words(1)).build())
-                .hasMessageContainingAll("the part 'mine'", "stateMayBeLost()");
+                .hasMessageContaining("stateMayBeLost()");
+        assertThatThrownBy(() -> RaftNode.builder(NOBODY).build())
+                .hasMessageContainingAll("job", "lock", "stateMayBeLost()");
     }
 
     @Test

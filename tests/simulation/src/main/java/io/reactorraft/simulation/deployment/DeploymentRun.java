@@ -47,7 +47,7 @@ public final class DeploymentRun {
 
     private DeploymentRun(SimulatedWorld world, long seed) {
         this.world = world;
-        this.stage = new Stage(world, Setup.any(world, Races.needsOldLists(seed), seed % 3 != 0));
+        this.stage = new Stage(world, Setup.any(world, Races.needsOldLists(seed), seed % 3 == 0));
         this.checks = Checks.of(stage);
         this.list = new AddressList(stage);
         this.controller = new Controller(stage, checks, list);
@@ -125,7 +125,7 @@ public final class DeploymentRun {
                 .filter(address -> !address.equals(lost.address()) || address.equals(asker))
                 .collect(Collectors.toCollection(TreeSet::new)));
         stage.await(
-                stage.setup().patienceMillis(),
+                2 * stage.setup().settleMillis() + 20_000,
                 () -> stage.running().stream()
                         .filter(Instance::leads)
                         .flatMap(leader -> leader.node().membership().members().stream())
@@ -149,9 +149,9 @@ public final class DeploymentRun {
         }
     }
 
-    /** Early readiness needs lists that name the members, as the manual says. */
+    /** An instance of a first rollout trusts a list at once, so that list must name the members. */
     private void plannedRollout(Runnable rollout) {
-        if (stage.setup().isEarly()) {
+        if (stage.setup().isFirstRollout()) {
             stage.await(stage.setup().settleMillis(), list::isUpToDate);
         }
         planned(rollout);

@@ -6,7 +6,6 @@ import io.reactorraft.DiscoveryStatus;
 import io.reactorraft.GroupBegan;
 import io.reactorraft.Leadership;
 import io.reactorraft.RaftNode;
-import io.reactorraft.ReadinessConfig;
 import io.reactorraft.SelfManagedGroup;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.coordination.VirtualCoordination;
@@ -86,8 +85,7 @@ final class Instance {
         this.node = VirtualInstance.create(
                 process,
                 new VirtualInstance.Settings(
-                        pod.discovery.withReadiness(
-                                new ReadinessConfig(setup.isEarly(), Duration.ofMillis(setup.patienceMillis()))),
+                        setup.isFirstRollout() ? pod.discovery.forFirstRollout() : pod.discovery,
                         pod.zone.isEmpty() ? Map.of() : Map.of("zone", pod.zone),
                         setup.config(),
                         Duration.ofMillis(setup.settleMillis()),

@@ -27,7 +27,7 @@ final class Obstacles {
         /** An old list names a reused address and no member, and no member gets through. */
         LIST_WITHOUT_MEMBERS;
 
-        boolean foolsEarlyReadiness() {
+        boolean foolsAFirstRollout() {
             return this == REFUSED_CONNECTION || this == LIST_WITHOUT_MEMBERS;
         }
     }
@@ -43,12 +43,12 @@ final class Obstacles {
     /** Runs the rollout against one cause. */
     void holdUp(Runnable rollout) {
         Cause cause = world.oneOf(Stream.of(Cause.values())
-                .filter(each -> !(setup.isEarly() && each.foolsEarlyReadiness()))
+                .filter(each -> !(setup.isFirstRollout() && each.foolsAFirstRollout()))
                 .toList());
         long longest = switch (cause) {
             case REFUSED_HANDSHAKE, FAILING_LIST -> 2 * setup.patienceMillis();
             case LIST_WITHOUT_MEMBERS -> setup.oldestListMillis();
-            default -> setup.patienceMillis() - MARGIN_MILLIS;
+            default -> setup.isFirstRollout() ? setup.patienceMillis() - MARGIN_MILLIS : 2 * setup.patienceMillis();
         };
         long millis = world.between(longest / 2, longest);
         world.tell("rollout", () -> "meets " + cause + " for " + millis + " ms");

@@ -10,7 +10,7 @@ import java.util.List;
  *
  * @param zones how many there are; 0: instances have none
  * @param largestSkewMillis by how much a clock may be ahead or behind
- * @param isEarly whether instances have early readiness, as by default
+ * @param isFirstRollout whether the instances have been left with the setting of the first rollout
  * @param hasStore whether instances meet in a store. The settle time is then only the measure of faults
  */
 record Setup(
@@ -18,7 +18,7 @@ record Setup(
         int maxVoters,
         int zones,
         long largestSkewMillis,
-        boolean isEarly,
+        boolean isFirstRollout,
         RaftConfig config,
         boolean hasStore,
         long longestRestoreMillis) {
@@ -28,7 +28,7 @@ record Setup(
     private static final long MARGIN_MILLIS = 5_000;
 
     /** Most seeds settle sooner than the default of 40 s, since waiting costs events. Clocks differ by less than half of that time. */
-    static Setup any(SimulatedWorld world, boolean needsOldLists, boolean isEarly) {
+    static Setup any(SimulatedWorld world, boolean needsOldLists, boolean isFirstRollout) {
         long settle =
                 needsOldLists || world.percent(12) ? 40_000 : world.oneOf(List.of(7_000L, 7_000L, 10_000L, 18_000L));
         return new Setup(
@@ -36,7 +36,7 @@ record Setup(
                 world.percent(80) ? 5 : 3,
                 world.oneOf(List.of(0, 0, 2, 3)),
                 world.percent(70) ? settle / 4 - 500 : 0,
-                isEarly,
+                isFirstRollout,
                 RaftConfig.defaults()
                         .withHeartbeatInterval(Duration.ofMillis(world.percent(25) ? 100 : 333))
                         .withSnapshotEntries(world.oneOf(List.of(0, 0, 20)))
@@ -55,7 +55,7 @@ record Setup(
                 any.maxVoters,
                 any.zones,
                 skew,
-                world.percent(80),
+                world.percent(80), // a store ignores it
                 world.percent(60) ? any.config.withSnapshotLogBytes(6_000) : any.config,
                 true,
                 isTimed ? 500 : SLOW_RESTORE_MILLIS);
@@ -65,7 +65,7 @@ record Setup(
     static Setup withStandby(SimulatedWorld world) {
         Setup any = withStore(world, false);
         long skew = Math.min(1_000, any.largestSkewMillis);
-        return new Setup(any.settleMillis, any.maxVoters, any.zones, skew, any.isEarly, any.config, true, 500);
+        return new Setup(any.settleMillis, any.maxVoters, any.zones, skew, any.isFirstRollout, any.config, true, 500);
     }
 
     /** The last member may take 10 s more to save the state. */
@@ -78,9 +78,9 @@ record Setup(
         return config.leaseReads() ? config.electionTimeout().toMillis() : 0;
     }
 
-    /** Shorter than the default, since waiting costs events. */
+    /** After this time without a sign of a group, an instance of a first rollout is ready. */
     long patienceMillis() {
-        return 2 * settleMillis + 20_000;
+        return 3 * settleMillis;
     }
 
     long oldestListMillis() {

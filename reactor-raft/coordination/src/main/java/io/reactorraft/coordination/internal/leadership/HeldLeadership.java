@@ -45,8 +45,6 @@ public final class HeldLeadership {
     /** The number of waiting handovers that hold new runs back. A hold refuses no ordinary call. */
     private final AtomicInteger holds = new AtomicInteger();
 
-    private final AtomicInteger straySkips = new AtomicInteger();
-
     private final Sinks.Empty<Void> closing = Sinks.empty();
     private final Sinks.Empty<Void> overdue = Sinks.empty();
     private final Sinks.Many<Boolean> taking = Sinks.many().replay().latestOrDefault(true);
@@ -104,15 +102,6 @@ public final class HeldLeadership {
 
     public boolean isHeld() {
         return feed.isHeld();
-    }
-
-    /** Notes a skipped call on a thread that works for no known run. Any run of this leadership may have made it. */
-    public void noteStraySkip() {
-        straySkips.incrementAndGet();
-    }
-
-    public int straySkips() {
-        return straySkips.get();
     }
 
     /** Starts a call that cannot be cancelled. Returns the action that ends the call, or null if it must be skipped. */

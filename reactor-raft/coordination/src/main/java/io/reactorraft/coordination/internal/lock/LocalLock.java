@@ -18,14 +18,23 @@ import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Lock;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
+import reactor.util.context.Context;
 import reactor.util.context.ContextView;
 
 /** A lock as this process sees it. */
 public final class LocalLock implements FencedLock {
+    private static final Logger LOG = LoggerFactory.getLogger(LocalLock.class);
+
     /** A time-out waits no longer for a replica to name the holder. */
     private static final Duration HOLDER_LOOKUP = Duration.ofMillis(100);
 
@@ -57,6 +66,16 @@ public final class LocalLock implements FencedLock {
 
     @Override
     public <T> Mono<T> hold(Function<? super Grant, ? extends Mono<? extends T>> work) {
+        return holding(work, this::toItsEnd);
+    }
+
+    @Override
+    public <T> Mono<T> holdUntilCancelled(Function<? super Grant, ? extends Mono<? extends T>> work) {
+        return holding(work, this::untilCancelled);
+    }
+
+    private <T> Mono<T> holding(
+            Function<? super Grant, ? extends Mono<? extends T>> work, Function<LockedWork<T>, Mono<T>> run) {
         Held self = new Held(owner, name);
         return Mono.deferContextual(context -> {
             Set<Held> held = heldIn(context);
@@ -70,11 +89,37 @@ public final class LocalLock implements FencedLock {
                                 "this thread has the lock '" + name
                                         + "' by blocking() already, and would wait for itself: take it once, around all that needs it"));
             }
-            return Mono.usingWhen(
-                            Mono.fromSupplier(() -> new LockedWork<T>(request(), work, workers)),
-                            this::run,
-                            this::release)
+            return Mono.defer(() -> run.apply(new LockedWork<T>(request(), work, workers)))
                     .contextWrite(changed -> changed.put(Held.class, held));
+        });
+    }
+
+    private <T> Mono<T> untilCancelled(LockedWork<T> work) {
+        return Mono.usingWhen(Mono.just(work), this::run, this::release);
+    }
+
+    /** Passes a cancellation on only while the work has not begun. A fencing token does not stop a next holder that reads too early. */
+    private <T> Mono<T> toItsEnd(LockedWork<T> work) {
+        return Mono.create(sink -> {
+            AtomicBoolean isCancelled = new AtomicBoolean();
+            Disposable.Swap held = Disposables.swap();
+            sink.onCancel(() -> {
+                isCancelled.set(true);
+                if (work.abandon()) {
+                    held.dispose();
+                }
+            });
+            Consumer<Throwable> failed = error -> {
+                if (isCancelled.get()) {
+                    LOG.warn("The work under the lock '{}' has failed after its caller had cancelled", name, error);
+                } else {
+                    sink.error(error);
+                }
+            };
+            held.update(untilCancelled(work)
+                    .singleOptional()
+                    .subscribe(
+                            value -> sink.success(value.orElse(null)), failed, null, Context.of(sink.contextView())));
         });
     }
 

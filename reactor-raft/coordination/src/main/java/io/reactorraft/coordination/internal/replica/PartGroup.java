@@ -2,7 +2,6 @@ package io.reactorraft.coordination.internal.replica;
 
 import io.reactorraft.Applied;
 import io.reactorraft.Consistency;
-import io.reactorraft.RaftException;
 import io.reactorraft.RaftNode;
 import io.reactorraft.RaftPart;
 import io.reactorraft.SelfManagedGroup;
@@ -31,14 +30,6 @@ public final class PartGroup implements Group {
 
     static final Context OWN_WRITE = Context.of(Tracing.BEGINS_NO_TRACE, true);
 
-    private static final String OWN_MAPS = "reactor-raft.";
-
-    private static final String NO_DURABLE_PLACE =
-            "with discovery by a list, tables, the shared map and paused jobs are lost with the last instance. Use a database, fixed members"
-                    + " with data directories, or servers. Or accept the loss with stateMayBeLost(), which is"
-                    + " reactor-raft.discovery.state-may-be-lost=true in Spring";
-
-    private final boolean refusesWrites;
     private final RaftNode<?, ?> node;
     private final RaftPart<CoordinationState, Command, Result> part;
     private final @Nullable SelfManagedGroup store;
@@ -46,8 +37,6 @@ public final class PartGroup implements Group {
     /** @throws IllegalArgumentException if the node was built without the coordination */
     public PartGroup(RaftNode<?, ?> node) {
         this.node = node;
-        this.refusesWrites =
-                node.selfManaged().filter(SelfManagedGroup::refusesWrites).isPresent();
         this.part = node.part(CoordinationState.class);
         this.store =
                 node.selfManaged().filter(group -> group.store().isPresent()).orElse(null);
@@ -104,27 +93,12 @@ public final class PartGroup implements Group {
 
     @Override
     public Mono<Result> propose(Command command) {
-        if (refusesWrites && mustLast(command)) {
-            return requireDurable().then(Mono.empty());
-        }
         return applyAndStore(command).map(Applied::result).contextWrite(OWN_WRITE);
-    }
-
-    /** Fails if the group would lose the application's data, and the application has not accepted that. */
-    Mono<Void> requireDurable() {
-        return refusesWrites ? Mono.error(() -> new RaftException.Rejected(NO_DURABLE_PLACE)) : Mono.empty();
     }
 
     /** Returns a new access for tables. */
     public TableLog tableLog(Workers workers) {
         return new TableLog(node, this, workers);
-    }
-
-    /** Whether the application writes to a map, or pauses a job. The coordination fills its own maps again in each group. */
-    private static boolean mustLast(Command command) {
-        return command.getKeys().hasTransaction()
-                || (command.hasPut() && !command.getPut().getKey().startsWith(OWN_MAPS))
-                || command.getJob().getPause();
     }
 
     @Override

@@ -96,8 +96,7 @@ public final class TableLog {
         Command command = Command.newBuilder()
                 .setTables(TableCommand.newBuilder().setBatch(batch))
                 .build();
-        return group.requireDurable()
-                .then(openSession())
+        return openSession()
                 .flatMap(open -> untilKnown(open.proposeAt(command))
                         .onErrorMap(RaftException.Rejected.class, rejected -> forgetIfExpired(open, rejected)))
                 .map(applied -> noteVerdict(applied).getTables())

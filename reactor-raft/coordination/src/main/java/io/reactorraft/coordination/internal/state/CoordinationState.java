@@ -426,12 +426,6 @@ public final class CoordinationState
         rows.restore(0, 0);
     }
 
-    /** Locks and jobs need no consent. Writes to the map are refused one by one. */
-    @Override
-    public boolean acceptsLoss() {
-        return true;
-    }
-
     /** Sessions and locks end with their group, and jobs outlast it as {@link #claims}. So only the map and the tables need the log. */
     @Override
     public boolean endsWithGroup(Object command) {

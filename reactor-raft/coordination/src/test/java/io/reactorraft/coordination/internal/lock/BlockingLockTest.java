@@ -87,7 +87,8 @@ class BlockingLockTest {
 
     @Test
     void waitsNoLongerThanItIsTold() throws Exception {
-        CompletableFuture<Object> held = one.lock("stock").hold(Mono.never()).toFuture();
+        CompletableFuture<Object> held =
+                one.lock("stock").holdUntilCancelled(_ -> Mono.never()).toFuture();
         group.await(state -> state.names(Kind.LOCK).requests() == 1);
         Lock lock = one.lock("stock").blocking();
 

@@ -163,7 +163,8 @@ class GivingBackTest {
     }
 
     private <T> CompletableFuture<T> hold(Coordination raft, Mono<T> work) {
-        CompletableFuture<T> held = raft.lock("stock").hold(work).toFuture();
+        CompletableFuture<T> held =
+                raft.lock("stock").holdUntilCancelled(_ -> work).toFuture();
         group.pass(MOMENT);
         return held;
     }

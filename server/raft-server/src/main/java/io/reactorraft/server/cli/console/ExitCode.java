@@ -62,7 +62,7 @@ public final class ExitCode {
         }
         return switch (refused.kind()) {
             case DAMAGED, NEWER, WIPED, LEFT_BEHIND, FOREIGN, FLAGS, STATE_MACHINE -> HOPELESS;
-            case LOCKED, UNWRITABLE, ADDRESS, CERTIFICATE, INSECURE, NOT_LET_IN -> REFUSED;
+            case LOCKED, UNWRITABLE, ADDRESS, CERTIFICATE, INSECURE, NOT_LET_IN, SECOND_GROUP -> REFUSED;
         };
     }
 

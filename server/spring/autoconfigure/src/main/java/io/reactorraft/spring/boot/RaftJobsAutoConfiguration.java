@@ -113,7 +113,7 @@ public class RaftJobsAutoConfiguration {
                     leaderOnly.guards(),
                     instance.form() == Form.FIXED,
                     Interruptions.of(
-                            beans.getBeanProvider(TaskScheduler.class).stream(),
+                            beans.getBeansOfType(TaskScheduler.class).values().stream(),
                             beans.getBean(Shutdown.class)::hasBegun,
                             beans.getBean(Runner.class)::isPastItsPhase));
         }

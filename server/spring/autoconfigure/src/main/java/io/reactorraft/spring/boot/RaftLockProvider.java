@@ -1,9 +1,6 @@
 package io.reactorraft.spring.boot;
 
-import io.reactorraft.RaftNode;
-import io.reactorraft.SelfManagedGroup;
 import io.reactorraft.coordination.Coordination;
-import io.reactorraft.spring.boot.internal.form.Form;
 import io.reactorraft.spring.boot.internal.host.FallbackBean;
 import io.reactorraft.spring.boot.internal.lifecycle.Shutdown;
 import io.reactorraft.spring.boot.internal.node.EarlyStart;
@@ -14,7 +11,6 @@ import io.reactorraft.spring.boot.internal.shedlock.OnlyWrappingLockProviders;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.stream.Stream;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
@@ -22,7 +18,6 @@ import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.support.LockException;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ContextRefreshedEvent;
@@ -88,7 +83,6 @@ public final class RaftLockProvider implements ExtensibleLockProvider {
                     .orElse(SHUTDOWN_PHASE);
             shutdown.beforeNodeStops(() -> locks.drain(limit));
         }
-        context.addApplicationListener(new DurabilityCheck());
         if (locks.hasSavedUnlocks()) { // other instances wait for these unlocks, also if no job is due here
             context.addApplicationListener(new Resumption());
         }
@@ -110,30 +104,6 @@ public final class RaftLockProvider implements ExtensibleLockProvider {
     @Override
     public Optional<SimpleLock> lock(LockConfiguration wanted) {
         return locks.lock(wanted);
-    }
-
-    /** The provider also exists in an application that has ShedLock's libraries, but does not enable its locks. */
-    private static final class DurabilityCheck implements ApplicationListener<ContextRefreshedEvent> {
-
-        @Override
-        public void onApplicationEvent(ContextRefreshedEvent event) {
-            ApplicationContext context = event.getApplicationContext();
-            RaftNode<?, ?> node = Stream.of(context.getBeanDefinitionNames())
-                            .anyMatch(name -> name.startsWith("net.javacrumbs.shedlock.spring."))
-                    ? context.getBeanProvider(RaftNode.class).getIfUnique()
-                    : null;
-            if (node != null
-                    && node.selfManaged()
-                            .filter(SelfManagedGroup::refusesWrites)
-                            .isPresent()) {
-                throw InvalidRaftPropertyException.of(
-                        Form.ACCEPT_LOSS_PROPERTY,
-                        "is not true: with discovery by a list, ShedLock's locks are lost with the last instance, and a job may then run twice",
-                        "Set " + Form.DATABASE_PROPERTY
-                                + "=true, use fixed members with data directories, or use servers. Or set "
-                                + Form.ACCEPT_LOSS_PROPERTY + "=true to accept that.");
-            }
-        }
     }
 
     private final class Resumption implements ApplicationListener<ContextRefreshedEvent> {

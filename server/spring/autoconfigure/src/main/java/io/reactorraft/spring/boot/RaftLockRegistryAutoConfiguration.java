@@ -24,11 +24,8 @@ import org.springframework.integration.support.locks.LockRegistry;
  * <p>Each role has its own thread, on which its {@code OnGrantedEvent} and {@code OnRevokedEvent} are published. An
  * instance releases a role only after the listeners have returned.
  *
- * <p>By default, all listeners receive the events of the Raft leadership. If {@code reactor-raft.integration.roles} is
- * set, or the application has another election, only the endpoints whose role is the group id receive them. The starter
- * recognizes another election by a bean that is a leader initiator, a {@code Candidate} or a
- * {@code LeaderEventPublisher}. It notices an election without such a bean only at its first event.
- * {@code reactor-raft.integration.group-events} overrides this choice.
+ * <p>Only the endpoints whose role is the group id receive the events of the Raft leadership. With
+ * {@code reactor-raft.integration.group-events=true}, all listeners do.
  *
  * <p>The reason is that most listeners do not check an event's role. They could act as the leader on two instances if
  * they received the events of two elections.

@@ -2,6 +2,7 @@ package io.reactorraft.spring.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.RaftException;
 import io.reactorraft.spring.LeaderOnly;
 import io.reactorraft.spring.boot.internal.leader.LeaderOnlyProcessor;
 import java.util.List;
@@ -58,7 +59,11 @@ class CircularReferenceTest {
 
         @Scheduled(fixedDelay = A_DAY, initialDelay = A_DAY)
         void run() {
-            mail.send();
+            try {
+                mail.send();
+            } catch (RaftException.NotLeader refused) {
+                // Only the call of Spring's own timer is skipped in silence.
+            }
         }
     }
 

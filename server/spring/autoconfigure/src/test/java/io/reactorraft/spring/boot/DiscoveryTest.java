@@ -8,6 +8,7 @@ import io.reactorraft.Codec;
 import io.reactorraft.Discovery;
 import io.reactorraft.GroupBegan;
 import io.reactorraft.Member;
+import io.reactorraft.RaftException;
 import io.reactorraft.RaftNode;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.harness.FullCampaign;
@@ -235,6 +236,7 @@ class DiscoveryTest {
     private Pod bootstrapWithoutASilentAddress() throws Exception {
         String silent = freeAddress();
         listed.add(silent);
+        properties.add("reactor-raft.discovery.first-rollout=true");
         Pod first = start(freeAddress()); // is ready without a group, or the first rollout would hang
         Soon.until(
                 "health names the address, and what to do",
@@ -283,7 +285,13 @@ class DiscoveryTest {
         CompletableFuture<Void> closed =
                 CompletableFuture.runAsync(leader.context::close, task -> new Thread(task).start());
         try {
-            Soon.until("no new calls", () -> leader.job.run(Mono.just("new")).block(Soon.LIMIT) == null);
+            Soon.until(
+                    "no new calls",
+                    () -> leader.job
+                                    .run(Mono.just("new"))
+                                    .onErrorComplete(RaftException.NotLeader.class)
+                                    .block(Soon.LIMIT)
+                            == null);
             other.node.propose(1L).block(Soon.LIMIT);
             assertThat(leader.node.status().leadership().leading())
                     .as("while its job runs")
@@ -337,7 +345,13 @@ class DiscoveryTest {
         voter.context.close();
         listed.remove(lost);
 
-        Soon.until("the job runs", () -> survivor.job.run(Mono.just("ran")).block(Soon.LIMIT) != null);
+        Soon.until(
+                "the job runs",
+                () -> survivor.job
+                                .run(Mono.just("ran"))
+                                .onErrorComplete(RaftException.NotLeader.class)
+                                .block(Soon.LIMIT)
+                        != null);
         Soon.until("the event", () -> survivor.witness.groups.size() == 2);
         assertThat(survivor.witness.groups.get(1).origin()).isEqualTo(GroupBegan.Origin.SURVIVOR);
         Soon.until("the meter", () -> survivor.bootstraps("from.survivor") == 1);

@@ -3,9 +3,7 @@ package io.reactorraft.spring.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.Applied;
-import io.reactorraft.Codec;
 import io.reactorraft.Discovery;
-import io.reactorraft.RaftException;
 import io.reactorraft.RaftNode;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.spi.Transport;
@@ -16,7 +14,6 @@ import io.reactorraft.testkit.internal.memory.InMemoryNetwork;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,7 +23,6 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
-import reactor.test.StepVerifier;
 
 /** Which form the properties choose, and what they may not mix. */
 class FormPropertiesTest {
@@ -96,64 +92,19 @@ class FormPropertiesTest {
     }
 
     @Test
-    void aStateMachineOrAPartNeedsItsLossAccepted() {
+    void discoveryByAListNeedsItsLossAccepted() {
         String accept = "reactor-raft.discovery.state-may-be-lost";
-        assertRefused(byBean.withBean(Total.class), accept, Total.class.getName(), accept + "=true");
-        assertRefused(
-                byBean.withBean(
-                        RaftNodeBuilderCustomizer.class, () -> builder -> builder.part("visitors", new Total())),
-                accept,
-                "the part 'visitors'",
-                accept + "=true");
-    }
-
-    /** The bean is named like a configuration that {@code @EnableSchedulerLock} imports. */
-    @Test
-    void shedLockNeedsItsLossAccepted() {
-        String accept = "reactor-raft.discovery.state-may-be-lost";
-        ApplicationContextRunner locked = byBean.withBean(
-                        "net.javacrumbs.shedlock.spring.aop.MethodProxyLockConfiguration", Object.class)
-                .withConfiguration(AutoConfigurations.of(RaftShedLockAutoConfiguration.class));
-
-        assertRefused(locked, accept, "ShedLock", "reactor-raft.discovery.database=true");
-        locked.withPropertyValues(accept + "=true")
+        assertRefused(byBean, accept, "A job may then miss or repeat a firing", accept + "=true");
+        assertRefused(byDns, accept, "a lock may have two holders", "reactor-raft.discovery.database=true");
+        byBean.withPropertyValues(accept + "=true")
                 .run(context -> assertThat(context).hasNotFailed());
-    }
-
-    @Test
-    void theMapNeedsItsLossAccepted() {
-        byBean.run(context -> StepVerifier.create(context.getBean(Coordination.class)
-                        .map("flags", Codec.utf8())
-                        .put("dark", "on"))
-                .expectErrorSatisfies(refused -> assertThat(refused)
-                        .isInstanceOf(RaftException.Rejected.class)
-                        .hasMessageContainingAll("database", "fixed members", "state-may-be-lost=true"))
-                .verify(Soon.LIMIT));
-    }
-
-    @Test
-    @Tag("slow")
-    void pausingAJobNeedsItsLossAccepted() {
-        String address = "127.0.0.1:" + FreePorts.one();
-        application
-                .withBean(Discovery.class, () -> () -> Mono.just(Set.of(address)))
-                .withPropertyValues("reactor-raft.address=" + address, "reactor-raft.discovery.settle=1s")
-                .run(context -> {
-                    RaftNode<?, ?> node = context.getBean(RaftNode.class);
-                    StepVerifier.create(node.ready()
-                                    .then(context.getBean(Coordination.class)
-                                            .admin()
-                                            .pause("report")))
-                            .expectErrorSatisfies(
-                                    refused -> assertThat(refused).hasMessageContaining("state-may-be-lost=true"))
-                            .verify(Soon.LIMIT);
-                });
     }
 
     @Test
     void aListOfInstancesCannotRememberARestore() {
         assertRefused(
-                byBean.withPropertyValues("reactor-raft.backup.restore=orders.zip"),
+                byBean.withPropertyValues(
+                        "reactor-raft.backup.restore=orders.zip", "reactor-raft.discovery.state-may-be-lost=true"),
                 "reactor-raft.backup.restore",
                 "restore",
                 "Remove");
@@ -170,7 +121,11 @@ class FormPropertiesTest {
 
     @Test
     void anEmptyValueSwitchesOffWhatAnotherFileHasSetAndABareNumberMeansSeconds() {
-        byBean.withPropertyValues("reactor-raft.id=", "reactor-raft.members= ", "reactor-raft.discovery.settle=45")
+        byBean.withPropertyValues(
+                        "reactor-raft.id=",
+                        "reactor-raft.members= ",
+                        "reactor-raft.discovery.settle=45",
+                        "reactor-raft.discovery.state-may-be-lost=true")
                 .run(context -> {
                     RaftNode<?, ?> node = context.getBean(RaftNode.class);
                     assertThat(node.selfManaged()).isPresent();

@@ -88,6 +88,7 @@ class JobsAheadOfTimeTest {
                 .withBean(Nightly.class)
                 .run(context -> assertThat(context).hasNotFailed());
         builtFor("FIXED", "discovery.name=orders")
+                .withPropertyValues("reactor-raft.discovery.state-may-be-lost=true")
                 .withBean(Nightly.class)
                 .run(context -> assertThat(context).hasNotFailed());
         builtFor("FIXED", "jobs.memory=false")

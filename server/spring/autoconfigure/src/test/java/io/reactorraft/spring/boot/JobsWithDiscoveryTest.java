@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.Discovery;
 import io.reactorraft.Leadership;
+import io.reactorraft.RaftException;
 import io.reactorraft.RaftNode;
 import io.reactorraft.coordination.Firing;
 import io.reactorraft.coordination.JobStatus;
@@ -124,6 +125,7 @@ class JobsWithDiscoveryTest {
                         "spring.main.banner-mode=off",
                         "reactor-raft.address=" + address,
                         "reactor-raft.integration.roles=" + roles,
+                        "reactor-raft.discovery.state-may-be-lost=true",
                         "reactor-raft.discovery.settle=1s")
                 .initializers((GenericApplicationContext made) -> {
                     made.registerBean(Discovery.class, () -> discovery);
@@ -166,11 +168,23 @@ class JobsWithDiscoveryTest {
                 () -> first.node.transferLeadership(first.node.id()).block() != null);
 
         Sinks.One<String> work = Sinks.one();
-        await("calls are taken", () -> first.jobs.call(Mono.just("ran")).block() != null);
+        await(
+                "calls are taken",
+                () -> first.jobs
+                                .call(Mono.just("ran"))
+                                .onErrorComplete(RaftException.NotLeader.class)
+                                .block()
+                        != null);
         CompletableFuture<String> call = first.jobs.call(work.asMono()).toFuture();
         CompletableFuture<Leadership> handover =
                 first.node.transferLeadership(second.node.id()).toFuture();
-        await("no new calls", () -> first.jobs.call(Mono.just("new")).block() == null);
+        await(
+                "no new calls",
+                () -> first.jobs
+                                .call(Mono.just("new"))
+                                .onErrorComplete(RaftException.NotLeader.class)
+                                .block()
+                        == null);
         assertThat(first.node.status().leadership().leading()).isTrue();
         work.tryEmitValue("done").orThrow();
         assertThat(call).succeedsWithin(Soon.LIMIT).isEqualTo("done");
@@ -178,7 +192,13 @@ class JobsWithDiscoveryTest {
         await("the plain job follows", () -> second.jobs.tokens().containsKey("jobs.plain"));
 
         second.node.transferLeadership(first.node.id()).block(Soon.LIMIT);
-        await("calls are taken again", () -> first.jobs.call(Mono.just("ran")).block() != null);
+        await(
+                "calls are taken again",
+                () -> first.jobs
+                                .call(Mono.just("ran"))
+                                .onErrorComplete(RaftException.NotLeader.class)
+                                .block()
+                        != null);
     }
 
     /** A member waits for ten seconds before it gives its group up, so only a campaign of full length has this test. */

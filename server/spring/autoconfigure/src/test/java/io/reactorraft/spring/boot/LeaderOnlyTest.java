@@ -1,15 +1,27 @@
 package io.reactorraft.spring.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.reactorraft.RaftException;
 import io.reactorraft.spring.LeaderOnly;
 import io.reactorraft.spring.boot.internal.leader.LeaderOnlyProcessor;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
+import org.springframework.boot.ApplicationArguments;
+import org.springframework.boot.ApplicationRunner;
+import org.springframework.boot.Banner;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.event.EventListener;
+import org.springframework.context.support.GenericApplicationContext;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.test.StepVerifier;
@@ -101,11 +113,12 @@ class LeaderOnlyTest {
     void aMethodRunsOnTheLeaderAlone() {
         runner.withBean(Job.class).run(context -> {
             Job job = context.getBean(Job.class);
-            job.run();
-            assertThat(job.number()).isNull();
-            assertThat(job.optional()).isEmpty();
-            assertThat(job.later()).isCompletedWithValue(null);
-            assertThat(job.mono().blockOptional()).isEmpty();
+            assertThat(List.<ThrowingCallable>of(
+                            job::run, job::number, job::optional, job.mono()::block, job.flux()::blockLast))
+                    .allSatisfy(call -> assertThatThrownBy(call)
+                            .isInstanceOf(RaftException.NotLeader.class)
+                            .hasMessageContainingAll("method Job.", "was not run"));
+            assertThat(job.later().exceptionNow()).isInstanceOf(RaftException.NotLeader.class);
             assertThat(job.runs()).isZero();
 
             leadership.lead(1);
@@ -116,6 +129,57 @@ class LeaderOnlyTest {
             assertThat(job.later()).isCompletedWithValue(4);
             assertThat(job.mono().blockOptional()).contains(5);
         });
+    }
+
+    @LeaderOnly
+    static class Fired implements ApplicationRunner {
+        private final AtomicInteger runs;
+
+        Fired(AtomicInteger runs) {
+            this.runs = runs;
+        }
+
+        @EventListener
+        void hear(String event) {
+            runs.incrementAndGet();
+        }
+
+        @EventListener
+        Mono<Void> hearLater(String event) {
+            return Mono.fromRunnable(runs::incrementAndGet);
+        }
+
+        @Override
+        public void run(ApplicationArguments arguments) {
+            runs.incrementAndGet();
+        }
+    }
+
+    @Test
+    void onlyWhatSpringItselfFiresIsSkippedInSilence() {
+        AtomicInteger runs = new AtomicInteger();
+        SpringApplicationBuilder application = new SpringApplicationBuilder(LeaderOnlyProcessor.class)
+                .web(WebApplicationType.NONE)
+                .bannerMode(Banner.Mode.OFF)
+                .registerShutdownHook(false)
+                .initializers((GenericApplicationContext made) -> {
+                    made.registerBean(SettableLeadership.class, () -> leadership);
+                    made.registerBean(Fired.class, () -> new Fired(runs));
+                });
+        try (ConfigurableApplicationContext context = application.run()) {
+            Fired bean = context.getBean(Fired.class);
+
+            context.publishEvent("fired");
+            assertThatThrownBy(() -> bean.hear("called")).isInstanceOf(RaftException.NotLeader.class);
+            StepVerifier.create(bean.hearLater("called"))
+                    .expectError(RaftException.NotLeader.class)
+                    .verify(SOON);
+            assertThat(runs).hasValue(0);
+
+            leadership.lead(1);
+            context.publishEvent("fired");
+            assertThat(runs).hasValue(2);
+        }
     }
 
     @Test
@@ -130,18 +194,18 @@ class LeaderOnlyTest {
                     .then(() -> job.stream().next(7))
                     .expectNext(7)
                     .then(() -> leadership.follow(2))
-                    .expectComplete()
+                    .expectError(RaftException.OutcomeUnknown.class)
                     .verify(SOON);
             job.stream().assertCancelled(1);
 
-            StepVerifier.create(work).expectComplete().verify(SOON);
+            StepVerifier.create(work).expectError(RaftException.NotLeader.class).verify(SOON);
             assertThat(job.runs()).isEqualTo(1);
             leadership.lead(3);
             StepVerifier.create(work)
                     .then(() -> job.stream().next(8))
                     .expectNext(8)
                     .then(leadership::end)
-                    .expectComplete()
+                    .expectError(RaftException.OutcomeUnknown.class)
                     .verify(SOON);
             assertThat(job.runs()).isEqualTo(2);
         });
@@ -155,7 +219,7 @@ class LeaderOnlyTest {
             for (long term = 5; term <= 6; term++) {
                 leadership.lead(5);
                 leadership.followSoon(term);
-                StepVerifier.create(job.flux()).expectComplete().verify(SOON);
+                StepVerifier.create(job.flux()).expectError(RaftException.class).verify(SOON);
             }
         });
     }
@@ -165,8 +229,8 @@ class LeaderOnlyTest {
         AtomicInteger runs = new AtomicInteger();
         runner.withBean(WholeClass.class, () -> new WholeClass(runs)).run(context -> {
             WholeClass bean = context.getBean(WholeClass.class);
-            bean.run();
-            bean.runPackagePrivate();
+            assertThatThrownBy(bean::run).isInstanceOf(RaftException.NotLeader.class);
+            assertThatThrownBy(bean::runPackagePrivate).isInstanceOf(RaftException.NotLeader.class);
             assertThat(runs).hasValue(0);
             leadership.lead(1);
             bean.run();

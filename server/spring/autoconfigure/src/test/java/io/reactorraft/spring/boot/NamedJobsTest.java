@@ -2,6 +2,7 @@ package io.reactorraft.spring.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.RaftException;
 import io.reactorraft.RaftNode;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.coordination.Grant;
@@ -133,14 +134,24 @@ class NamedJobsTest {
         ConfigurableApplicationContext leader =
                 all.stream().filter(each -> grant(each).isPresent()).findFirst().orElseThrow();
         Jobs jobs = leader.getBean(Jobs.class);
-        Soon.until("calls are taken", () -> jobs.next().blockOptional(SOON).isPresent());
+        Soon.until(
+                "calls are taken",
+                () -> jobs.next()
+                        .onErrorComplete(RaftException.NotLeader.class)
+                        .blockOptional(SOON)
+                        .isPresent());
         CompletableFuture<Void> begun = new CompletableFuture<>();
         CompletableFuture<Boolean> done = CompletableFuture.supplyAsync(() -> run(jobs, begun));
         begun.get(SOON.toSeconds(), TimeUnit.SECONDS);
 
         Thread close = new Thread(leader::close);
         close.start();
-        Soon.until("no new calls", () -> jobs.next().blockOptional(SOON).isEmpty());
+        Soon.until(
+                "no new calls",
+                () -> jobs.next()
+                        .onErrorComplete(RaftException.NotLeader.class)
+                        .blockOptional(SOON)
+                        .isEmpty());
         assertThat(grant(leader)).as("its job runs").isPresent();
         long fence = grant(leader).orElseThrow().fence();
         jobs.mayEnd().countDown();

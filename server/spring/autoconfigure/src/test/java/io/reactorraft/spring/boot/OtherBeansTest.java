@@ -141,7 +141,7 @@ class OtherBeansTest {
                         () -> heard.containsAll(List.of("feed", "endpoints of feed", "endpoints of default"))));
 
         assertThat(heard).doesNotContain("default");
-        assertThat(log.getAll().contains("hear the roles [feed], and not the group's leadership"))
+        assertThat(log.getAll().contains("do not hear the leadership of the Raft group"))
                 .isEqualTo(property.isEmpty());
     }
 
@@ -177,11 +177,11 @@ class OtherBeansTest {
     }
 
     @Test
-    void rolesForWhichNobodyCampaignsTakeNoEventsAway(CapturedOutput log) {
+    void rolesForWhichNobodyCampaignsAreWarnedOf(CapturedOutput log) {
         TestMember.application()
                 .withConfiguration(AutoConfigurations.of(RaftIntegrationAutoConfiguration.class))
                 .withBean(Listener.class, Listener::new)
-                .withPropertyValues(WITH_A_ROLE)
+                .withPropertyValues(WITH_A_ROLE, IntegrationProperties.GROUP_EVENTS + "=true")
                 .run(context -> Soon.until("the group is heard", () -> heard.contains("default")));
 
         assertThat(log).contains("Nobody gets the roles [feed]");
@@ -197,16 +197,16 @@ class OtherBeansTest {
     }
 
     @Test
-    void anElectionWithoutABeanIsNoticedByItsFirstEvent(CapturedOutput log) {
+    void listenersDoNotHearTheGroupBeforeAnUnknownElectionShowsItself(CapturedOutput log) {
         SettableLeadership leadership = new SettableLeadership();
         withEndpoints().withBean(RaftLeadership.class, () -> leadership).run(context -> {
-            context.publishEvent(new OnGrantedEvent(this, () -> true, "kubernetes"));
             leadership.lead(1);
             Soon.until("the group is granted", () -> heard.contains("endpoints of default"));
+            context.publishEvent(new OnGrantedEvent(this, () -> true, "kubernetes"));
         });
 
         assertThat(heard).contains("kubernetes").doesNotContain("default");
-        assertThat(log).contains("hear the election of the role 'kubernetes'");
+        assertThat(log).contains(IntegrationProperties.GROUP_EVENTS + "=true");
     }
 
     /** The executor never runs anything, so only a listener that is called directly hears an event. */

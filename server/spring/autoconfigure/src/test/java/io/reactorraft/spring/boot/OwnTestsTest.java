@@ -33,12 +33,18 @@ class OwnTestsTest {
     @SpringBootTest(classes = Application.class, properties = "reactor-raft.discovery.name=192.0.2.1")
     static class WithTheNameOfProduction {}
 
-    @SpringBootTest(classes = NoNode.class, properties = "reactor-raft.discovery.name=localhost")
+    @SpringBootTest(
+            classes = NoNode.class,
+            properties = {"reactor-raft.discovery.name=localhost", "reactor-raft.discovery.state-may-be-lost=true"})
     static class Listed {}
 
     @SpringBootTest(
             classes = NoNode.class,
-            properties = {"reactor-raft.discovery.name=192.0.2.1", "reactor-raft.standalone=false"})
+            properties = {
+                "reactor-raft.discovery.name=192.0.2.1",
+                "reactor-raft.standalone=false",
+                "reactor-raft.discovery.state-may-be-lost=true"
+            })
     static class Searches {}
 
     private static ConfigurableApplicationContext contextOf(Class<?> test) {
@@ -72,7 +78,7 @@ class OwnTestsTest {
     void anApplicationWithSpringTestOnItsClassPathIsNoTest() {
         try (ConfigurableApplicationContext context = new SpringApplicationBuilder(NoNode.class)
                 .web(WebApplicationType.NONE)
-                .run("--reactor-raft.discovery.name=192.0.2.1")) {
+                .run("--reactor-raft.discovery.name=192.0.2.1", "--reactor-raft.discovery.state-may-be-lost=true")) {
             assertThat(Form.of(context.getEnvironment(), context.getBeanFactory()))
                     .isEqualTo(Form.DISCOVERY);
         }

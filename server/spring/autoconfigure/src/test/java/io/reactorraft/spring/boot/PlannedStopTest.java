@@ -1,8 +1,10 @@
 package io.reactorraft.spring.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.reactorraft.Leadership;
+import io.reactorraft.RaftException;
 import io.reactorraft.RaftNode;
 import io.reactorraft.spring.LeaderOnly;
 import io.reactorraft.spring.LeadershipGranted;
@@ -175,11 +177,7 @@ class PlannedStopTest {
 
         Thread close = new Thread(leader::close);
         close.start();
-        Soon.until("no new calls", () -> {
-            int before = work.done().size();
-            work.part();
-            return work.done().size() == before;
-        });
+        Soon.until("no new calls", () -> catchThrowable(work::part) instanceof RaftException.NotLeader);
         assertThat(leader.getBean(RaftLeadership.class).isLeader()).isTrue();
         int parts = work.done().size();
         work.mayEnd().countDown();

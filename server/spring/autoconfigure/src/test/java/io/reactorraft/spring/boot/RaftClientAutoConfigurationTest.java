@@ -2,10 +2,12 @@ package io.reactorraft.spring.boot;
 
 import static io.reactorraft.spring.boot.FormPropertiesTest.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.reactorraft.Leadership;
+import io.reactorraft.RaftException;
 import io.reactorraft.RaftNode;
 import io.reactorraft.client.RaftClient;
 import io.reactorraft.coordination.Coordination;
@@ -70,8 +72,10 @@ class RaftClientAutoConfigurationTest {
                             .hasSingleBean(RaftLeadership.class)
                             .hasSingleBean(LockProvider.class)
                             .hasSingleBean(LockRegistry.class);
-                    assertThat(context.getBean(Job.class).run(Mono.just("ran")).block(Soon.LIMIT))
-                            .isNull();
+                    assertThatThrownBy(() -> context.getBean(Job.class)
+                                    .run(Mono.just("ran"))
+                                    .block(Soon.LIMIT))
+                            .isInstanceOf(RaftException.NotLeader.class);
                     assertThat(context.getBean(ClientProperties.class))
                             .asString()
                             .doesNotContain("secret");
@@ -140,7 +144,10 @@ class RaftClientAutoConfigurationTest {
 
                         leadership.standBack();
 
-                        assertThat(endless).succeedsWithin(Soon.LIMIT).isNull();
+                        assertThat(endless)
+                                .failsWithin(Soon.LIMIT)
+                                .withThrowableThat()
+                                .withCauseInstanceOf(RaftException.OutcomeUnknown.class);
                         Soon.until(
                                 "a later term",
                                 () -> leadership.isLeader()

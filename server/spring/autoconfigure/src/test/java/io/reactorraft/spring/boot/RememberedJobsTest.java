@@ -4,9 +4,11 @@ import static io.reactorraft.spring.boot.JobApplication.await;
 import static io.reactorraft.spring.boot.JobApplication.jobs;
 import static io.reactorraft.spring.boot.JobApplication.next;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.reactorraft.RaftException;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.coordination.FencedLock;
 import io.reactorraft.coordination.Firing;
@@ -389,7 +391,7 @@ class RememberedJobsTest {
                             .guards()
                             .drainGroupCalls(over.asMono(), Soon.LIMIT)
                             .toFuture();
-                    assertThat(context.getBean(Slow.class).other()).isNull();
+                    assertThatThrownBy(context.getBean(Slow.class)::other).isInstanceOf(RaftException.NotLeader.class);
                     assertThat(drained).isNotDone();
 
                     mayEnd.complete(null);
@@ -440,7 +442,10 @@ class RememberedJobsTest {
                             .admin()
                             .freeLock("stuck.run (run)")
                             .block(Soon.LIMIT);
-                    assertThat(call).succeedsWithin(Soon.LIMIT);
+                    assertThat(call)
+                            .failsWithin(Soon.LIMIT)
+                            .withThrowableThat()
+                            .withCauseInstanceOf(RaftException.OutcomeUnknown.class);
                     Awaitility.await().atMost(Soon.LIMIT).until(work::wasCancelled);
 
                     mayEnd.complete(null);

@@ -3,6 +3,7 @@ package io.reactorraft.spring.boot;
 import static io.reactorraft.spring.boot.JobApplication.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.RaftException;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.coordination.JobStatus;
 import io.reactorraft.spring.LeaderOnly;
@@ -71,7 +72,10 @@ class RunsInAnOutageTest {
                     CompletableFuture<Void> outsideARun =
                             context.getBean(Steps.class).step(Mono.never()).toFuture();
                     leadership.loseLease();
-                    assertThat(outsideARun).succeedsWithin(Soon.LIMIT);
+                    assertThat(outsideARun)
+                            .failsWithin(Soon.LIMIT)
+                            .withThrowableThat()
+                            .withCauseInstanceOf(RaftException.OutcomeUnknown.class);
                     then.accept(context);
                 });
     }
@@ -141,9 +145,15 @@ class RunsInAnOutageTest {
     @ParameterizedTest
     @Tag("slow")
     @EnumSource
-    void aVoidJobIsAbortedIfANestedCallWasSkippedOrCancelled(Nested nested) {
+    void aVoidJobDoesNotSucceedIfANestedCallWasSkippedOrCancelled(Nested nested) {
         assertThat(outcomeAfterTheLease(Batch.class, steps -> new Batch(steps, nested)))
-                .isEqualTo(nested == Nested.NONE ? JobStatus.Outcome.SUCCEEDED : JobStatus.Outcome.BROKEN_OFF);
+                .isEqualTo(
+                        switch (nested) {
+                            case NONE -> JobStatus.Outcome.SUCCEEDED;
+                            case METHOD_ON_ANOTHER_THREAD ->
+                                JobStatus.Outcome.FAILED; // that call does not show its run
+                            default -> JobStatus.Outcome.BROKEN_OFF;
+                        });
     }
 
     class Feed {

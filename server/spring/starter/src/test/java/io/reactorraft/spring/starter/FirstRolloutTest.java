@@ -74,6 +74,8 @@ class FirstRolloutTest {
                 .run(
                         "--reactor-raft.address=" + own,
                         "--reactor-raft.discovery.settle=1s",
+                        "--reactor-raft.discovery.state-may-be-lost=true",
+                        "--reactor-raft.discovery.first-rollout=true",
                         "--reactor-raft.start-timeout=1h",
                         "--server.address=127.0.0.1",
                         "--server.port=0",

@@ -20,7 +20,7 @@ import tools.jackson.databind.ObjectMapper;
 /** The files in the folder deploy, and the manual's manifest, have what keeps the state through a rollout or a drain. */
 class DeployFilesTest {
 
-    private static final String EARLY = "reactor-raft.discovery.early-readiness";
+    private static final String FIRST_ROLLOUT = "reactor-raft.discovery.first-rollout";
 
     private final Map<String, Object> variables = new HashMap<>();
 
@@ -44,13 +44,13 @@ class DeployFilesTest {
     }
 
     @Test
-    void theManifestDisablesEarlyReadinessLimitsStorageAndSpreadsThePods() throws IOException {
+    void theManifestDeclaresNoFirstRolloutLimitsStorageAndSpreadsThePods() throws IOException {
         JsonNode pod = read("kubernetes.yaml", "Deployment").at("/spec/template/spec");
         pod.at("/containers/0/env")
                 .forEach(each -> variables.put(
                         each.path("name").asString(), each.path("value").asString("")));
 
-        assertThat(property(EARLY)).isEqualTo("false");
+        assertThat(property(FIRST_ROLLOUT)).isNull();
         assertThat(pod.has("hostname")).isFalse();
         assertThat(pod.at("/containers/0/resources").findValues("ephemeral-storage"))
                 .hasSize(2);
@@ -119,11 +119,11 @@ class DeployFilesTest {
     }
 
     @Test
-    void theComposeFileDisablesEarlyReadinessAndHasAClusterIdAndAHealthCheck() throws IOException {
+    void theComposeFileDeclaresNoFirstRolloutAndHasAClusterIdAndAHealthCheck() throws IOException {
         JsonNode service = read("compose.yaml", "").at("/services/leadership-raft");
         service.path("environment").forEachEntry((name, value) -> variables.put(name, value.asString()));
 
-        assertThat(property(EARLY)).isEqualTo("false");
+        assertThat(property(FIRST_ROLLOUT)).isNull();
         assertThat(property("reactor-raft.cluster-id")).isEqualTo("${COMPOSE_PROJECT_NAME}");
         assertThat(service.at("/healthcheck/test/3").asString("")).contains("/actuator/health/readiness");
     }

@@ -117,6 +117,7 @@ final class Pods implements AfterEachCallback {
                 .properties(
                         "spring.main.banner-mode=off",
                         "reactor-raft.address=" + address,
+                        "reactor-raft.discovery.state-may-be-lost=true",
                         "reactor-raft.discovery.settle=1s")
                 .initializers((GenericApplicationContext made) -> {
                     appender.start();

@@ -205,7 +205,7 @@ class RunOutcomesTest {
                         .counts()
                         .brokenOff())
                 .isEqualTo(1);
-        assertThat(calls).startsWith("scheduling-1", "raft-job-stand-in");
+        assertThat(calls).startsWith("scheduling-raft-1", "raft-job-stand-in");
 
         hang.release();
         await("the thread is back", () -> calls.lastIndexOf("scheduling-1") > 0);

@@ -59,6 +59,7 @@ final class StartRefusedFailureAnalyzer extends AbstractFailureAnalyzer<StartRef
             case FOREIGN ->
                 "Set reactor-raft.data-dir to this node's own directory, or correct reactor-raft.id and"
                         + " reactor-raft.cluster-id. If the message names a store, do as it says instead.";
+            case SECOND_GROUP -> "Set reactor-raft.cluster-id, as the description says.";
             case UNWRITABLE -> "Let the application write to the directory in reactor-raft.data-dir, or change it.";
             case DAMAGED -> "Move the directory away, and let this member come back with an empty one: " + REPLACE;
             case WIPED ->

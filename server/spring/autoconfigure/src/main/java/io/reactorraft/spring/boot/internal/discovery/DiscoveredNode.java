@@ -4,7 +4,6 @@ import io.reactorraft.Discovery;
 import io.reactorraft.DiskStateMachine;
 import io.reactorraft.RaftNode;
 import io.reactorraft.RaftNodeBuilder;
-import io.reactorraft.ReadinessConfig;
 import io.reactorraft.StateMachine;
 import io.reactorraft.StoreDiscovery;
 import io.reactorraft.spi.SettingRefusedException;
@@ -13,7 +12,6 @@ import io.reactorraft.spring.boot.internal.database.ApplicationStore;
 import io.reactorraft.spring.boot.internal.form.Exclusions;
 import io.reactorraft.spring.boot.internal.form.Form;
 import io.reactorraft.spring.boot.internal.form.TestWithoutGroup;
-import java.time.Duration;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +51,7 @@ public final class DiscoveredNode {
     /** Returns the configured builder. The state machine is null if the application has none. */
     public RaftNodeBuilder<?, ?> builder(@Nullable StateMachine<?, ?> stateMachine) {
         refuseStateOnDisk(stateMachine);
-        Discovery discovery = withReadiness(chosen());
+        Discovery discovery = properties.firstRollout() ? chosen().forFirstRollout() : chosen();
         RaftNodeBuilder<?, ?> builder =
                 stateMachine == null ? RaftNode.builder(discovery) : RaftNode.builder(discovery, stateMachine);
         boolean hasStore = discovery instanceof StoreDiscovery;
@@ -127,20 +125,15 @@ public final class DiscoveredNode {
                     "is true, but " + other + " chooses another discovery",
                     "Remove one of the two. Stop all instances before you change between them.");
         }
-        StoreDiscovery discovery =
+        StoreDiscovery inStore =
                 Discovery.inStore(beans.getBean(ApplicationStore.class).make());
+        // People change the application's name for its logs, and do not expect that to leave its data behind.
+        StoreDiscovery discovery =
+                Exclusions.isSet(environment, "reactor-raft.cluster-id") ? inStore : inStore.withoutSecondGroup();
         // The property's default is not passed on, so that an instance can take a free port if 7001 is taken.
         return Exclusions.isSet(environment, PREFIX + "port")
                 ? set("port", () -> discovery.withPort(properties.port()))
                 : discovery;
-    }
-
-    /** Applies the properties for readiness. A value that no property changes stays as the discovery has it. */
-    private Discovery withReadiness(Discovery discovery) {
-        ReadinessConfig own = discovery.readiness();
-        Duration patience = properties.patience() == null ? own.patience() : properties.patience();
-        return discovery.withReadiness(
-                set("patience", () -> new ReadinessConfig(own.early() && properties.earlyReadiness(), patience)));
     }
 
     /**

@@ -19,15 +19,13 @@ import org.springframework.context.annotation.Lazy;
  *     port if this is not set and 7001 is in use.
  * @param settle Time that an instance waits before it may bootstrap a group. Set it to the longest time for which the
  *     list of instances can be outdated, plus 5 s. Use less than 30 s only for development. Not for database discovery.
- * @param earlyReadiness Whether an instance reports readiness after 5 s if every listed address either knows no leader
- *     or refuses the connection. Required for the first rollout.
- * @param patience Time that an instance stays unready while it cannot rule out that a group is running. Any sign of a
- *     group, such as a rejected handshake, restarts this time. Defaults to twelve times reactor-raft.discovery.settle.
- *     If neither property is set, this time is 8m.
+ * @param firstRollout Whether this rollout adds the starter to a running application. An instance then reports readiness
+ *     without a group, so that the old instances stop. Remove it afterwards, or a later rollout may lose the state. No effect
+ *     with database discovery.
  * @param voters Maximum number of voting members, either 3 or 5.
  * @param zone Availability zone of this instance. The group spreads its voters across zones.
- * @param stateMayBeLost Whether the application accepts that acknowledged writes may be lost. DNS discovery needs this
- *     for a state machine, the shared map, ShedLock and pausing jobs. Database discovery needs it only if the database
+ * @param stateMayBeLost Whether the application accepts that acknowledged writes may be lost. DNS discovery always
+ *     needs this. Database discovery needs it only if the database
  *     is not durable.
  */
 @Lazy
@@ -39,9 +37,7 @@ public record DiscoveryProperties(
         @DefaultValue("40s") @DurationUnit(ChronoUnit.SECONDS)
         Duration settle,
 
-        @DefaultValue("true") boolean earlyReadiness,
-        @DurationUnit(ChronoUnit.SECONDS) @Nullable Duration patience,
-
+        @DefaultValue("false") boolean firstRollout,
         @DefaultValue("5") int voters,
         @Nullable String zone,
         @DefaultValue("false") boolean stateMayBeLost) {}

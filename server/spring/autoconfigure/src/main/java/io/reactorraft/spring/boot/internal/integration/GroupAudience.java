@@ -23,8 +23,8 @@ import org.springframework.util.ClassUtils;
  * Decides who hears of the group's leadership in the events of Spring Integration. Most listeners do not ask for the role of an event. If
  * they hear two elections, two instances do the leader's work.
  *
- * <p>An application with roles has named its elections, so only the endpoints whose role is the group's id hear of the group. The same holds
- * beside another election, which its beans show at the start, or else its first event. Thread-safe.
+ * <p>Another library may run an election that shows itself only by its first event. So the listeners hear of the group only if the
+ * application asks for that. The endpoints whose role is the group's id always do. Thread-safe.
  */
 public final class GroupAudience implements ApplicationListener<AbstractLeaderEvent>, SmartInitializingSingleton {
     private static final Logger LOG = LoggerFactory.getLogger(GroupAudience.class);
@@ -41,9 +41,6 @@ public final class GroupAudience implements ApplicationListener<AbstractLeaderEv
     private final IntegrationProperties properties;
     private final OrderedEvents listeners;
     private final AtomicBoolean hasOtherElection = new AtomicBoolean();
-
-    /** Whether the listeners have heard the latest grant of the group, and so must hear its end. */
-    private volatile boolean listenersLead;
 
     private volatile List<SmartLifecycleRoleController> endpoints = List.of();
     private volatile List<String> roles = List.of(); // those for which somebody campaigns
@@ -73,11 +70,7 @@ public final class GroupAudience implements ApplicationListener<AbstractLeaderEv
 
     /** Takes an event of the group. The endpoints always hear it, unless a role of the application has the same name. */
     void publish(AbstractLeaderEvent ofGroup) {
-        if (ofGroup instanceof OnGrantedEvent) {
-            listenersLead =
-                    Objects.requireNonNullElse(properties.groupEvents(), roles.isEmpty() && !hasOtherElection.get());
-        }
-        if (listenersLead) {
+        if (Boolean.TRUE.equals(properties.groupEvents())) {
             listeners.publishEvent(ofGroup);
         } else if (!roles.contains(ofGroup.getRole())) {
             endpoints.forEach(controller -> controller.onApplicationEvent(ofGroup));
@@ -87,12 +80,11 @@ public final class GroupAudience implements ApplicationListener<AbstractLeaderEv
     /** Says at the start what the application should decide. */
     void warnOfDoubts(Context group) {
 
-        if (properties.groupEvents() == null && !roles.isEmpty() && hasListenersOfElections(group)) {
+        if (properties.groupEvents() == null && hasListenersOfElections(group)) {
             LOG.warn(
-                    "The listeners of OnGrantedEvent and OnRevokedEvent hear the roles {}, and not the group's leadership, which is the role"
-                            + " '{}'. If that is right, set {}=false. If a listener waits for that role, set the property to true, and let"
-                            + " each listener ask for the event's role",
-                    roles,
+                    "The listeners of OnGrantedEvent and OnRevokedEvent do not hear the leadership of the Raft group, which is the role '{}'."
+                            + " If they wait for it, set {}=true. Beside another election or roles, each listener must then ask for the"
+                            + " event's role. Otherwise set the property to false",
                     group.getRole(),
                     IntegrationProperties.GROUP_EVENTS);
         }
@@ -128,12 +120,6 @@ public final class GroupAudience implements ApplicationListener<AbstractLeaderEv
                             + " each listener asks for the event's role, two instances do the leader's work. Remove one of the elections."
                             + " If each listener asks, set {}=true",
                     roles,
-                    other,
-                    IntegrationProperties.GROUP_EVENTS);
-        } else if (properties.groupEvents() == null) {
-            LOG.warn(
-                    "The listeners of OnGrantedEvent and OnRevokedEvent hear the election of {}, so from now on they do not hear that of the"
-                            + " Raft group. If that is right, set {}=false. If each listener asks for the event's role, set it to true",
                     other,
                     IntegrationProperties.GROUP_EVENTS);
         }

@@ -10,8 +10,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *
  * @param roles Spring Integration roles whose endpoints run on only one instance at a time. Each role has its own
  *     leader election.
- * @param groupEvents Whether to publish OnGrantedEvent and OnRevokedEvent for the leadership of the group. By default,
- *     they are published only if no roles are configured and the application has no other election.
+ * @param groupEvents Whether to publish OnGrantedEvent and OnRevokedEvent for the leadership of the group. If it is
+ *     not set, they are not published, and the start warns if the application has listeners.
  */
 @ConfigurationProperties("reactor-raft.integration")
 public record IntegrationProperties(

@@ -13,11 +13,13 @@ import io.reactorraft.spring.boot.internal.schedules.TaskHandle;
 import io.reactorraft.spring.boot.internal.schedules.TaskSchedules;
 import java.lang.reflect.Method;
 import java.time.ZoneId;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.scheduling.config.OneTimeTask;
@@ -52,6 +54,7 @@ public final class JobSchedulingProcessor extends ScheduledAnnotationBeanPostPro
     private JobSchedulingProcessor(JobRegistrar registrar) {
         super(registrar);
         this.registrar = registrar;
+        registrar.beforeEachStart(this::addThread);
     }
 
     @Override
@@ -74,10 +77,11 @@ public final class JobSchedulingProcessor extends ScheduledAnnotationBeanPostPro
     }
 
     @Override
-    protected void processScheduled(Scheduled scheduled, Method method, Object bean) {
+    protected void processScheduled(Scheduled declared, Method method, Object bean) {
         String beanName = currentBeanName.get();
         Class<?> type = AopProxyUtils.ultimateTargetClass(bean);
         LeaderOnly annotation = LeaderOnlyMethods.annotationOf(method, type);
+        Scheduled scheduled = annotation == null ? declared : onItsOwnThread(declared, method);
         registrar.read(
                 task -> annotation == null
                         ? null
@@ -93,6 +97,25 @@ public final class JobSchedulingProcessor extends ScheduledAnnotationBeanPostPro
                                 scheduled,
                                 beanName),
                 () -> super.processScheduled(scheduled, method, bean));
+    }
+
+    /** Moves the task to the {@link JobScheduler}, unless the application has chosen a scheduler. */
+    private Scheduled onItsOwnThread(Scheduled declared, Method method) {
+        if (!declared.scheduler().isEmpty() || !Objects.requireNonNull(beans).containsBean(JobScheduler.BEAN)) {
+            return declared;
+        }
+        Map<String, @Nullable Object> attributes = AnnotationUtils.getAnnotationAttributes(declared);
+        attributes.put("scheduler", JobScheduler.BEAN);
+        return AnnotationUtils.synthesizeAnnotation(attributes, Scheduled.class, method);
+    }
+
+    /** Makes sure that the scheduler has a thread for each task. */
+    private void addThread(ScheduledMethod method) {
+        if (method.scheduler().equals(JobScheduler.BEAN)) {
+            Objects.requireNonNull(beans)
+                    .getBean(JobScheduler.BEAN, JobScheduler.class)
+                    .setPoolSize(registrar.size());
+        }
     }
 
     /**

@@ -1,15 +1,20 @@
 package io.reactorraft.spring.boot.internal.jobs;
 
+import java.util.stream.Stream;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.annotation.AnnotatedBeanDefinition;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
 import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.core.type.MethodMetadata;
+import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.SchedulingConfiguration;
 
 /**
  * Replaces the bean definition of the processor that {@code @EnableScheduling} defines with
  * {@link JobSchedulingProcessor}. Spring's own processor would give each leader-only method a local timer, and the
- * group would remember no firing.
+ * group would remember no firing. It also adds the {@link JobScheduler}.
  *
  * <p>A processor that the application has defined itself stays, and {@link RecordableJobs} refuses its jobs. Spring calls this class once,
  * before it creates the application's beans.
@@ -27,8 +32,28 @@ public final class SchedulingTakeover implements BeanDefinitionRegistryPostProce
                 processor.setRole(BeanDefinition.ROLE_INFRASTRUCTURE);
                 registry.removeBeanDefinition(name);
                 registry.registerBeanDefinition(name, processor);
+                addScheduler(registry, (ListableBeanFactory) registry);
             }
         }
+    }
+
+    /** A scheduler of the application's own keeps the jobs. And if there is no scheduler at all, Spring would take ours for every task. */
+    private static void addScheduler(BeanDefinitionRegistry registry, ListableBeanFactory beans) {
+        String[] schedulers = beans.getBeanNamesForType(TaskScheduler.class, true, false);
+        if (schedulers.length > 0 && Stream.of(schedulers).allMatch(name -> isOfSpring(name, registry))) {
+            RootBeanDefinition scheduler = new RootBeanDefinition(JobScheduler.class);
+            scheduler.setRole(BeanDefinition.ROLE_INFRASTRUCTURE);
+            scheduler.setAutowireCandidate(false);
+
+            registry.registerBeanDefinition(JobScheduler.BEAN, scheduler);
+        }
+    }
+
+    private static boolean isOfSpring(String name, BeanDefinitionRegistry registry) {
+        return registry.containsBeanDefinition(name)
+                && registry.getBeanDefinition(name) instanceof AnnotatedBeanDefinition bean
+                && bean.getFactoryMethodMetadata() instanceof MethodMetadata method
+                && method.getDeclaringClassName().startsWith("org.springframework.");
     }
 
     private static boolean isSpringsOwn(BeanDefinition definition) {

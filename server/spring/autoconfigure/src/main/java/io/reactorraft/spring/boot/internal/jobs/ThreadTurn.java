@@ -1,5 +1,6 @@
 package io.reactorraft.spring.boot.internal.jobs;
 
+import io.reactorraft.RaftException;
 import io.reactorraft.coordination.Firing;
 import io.reactorraft.coordination.JobTurn;
 import io.reactorraft.coordination.internal.leadership.HeldLeadership;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.core.NestedExceptionUtils;
 import org.springframework.util.ReflectionUtils;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
@@ -192,17 +194,19 @@ final class ThreadTurn implements JobTurn {
                 run.scope(),
                 () -> work.subscribe(
                         nothing -> {},
-                        error -> outcome.complete(Optional.of(orBrokenOff(error))),
+                        error -> outcome.complete(Optional.of(
+                                isOfSkippedCall(run, error) ? new CancellationException() : orBrokenOff(error))),
                         () -> outcome.complete(outcomeOf(run, null))));
     }
 
     /**
      * Returns the outcome of work that has just ended on this thread. Work that a shutdown has interrupted is broken
-     * off even if it returned normally, since it may have swallowed the interrupt. So is work that returned normally
-     * after a nested call was skipped.
+     * off even if it returned normally, since it may have swallowed the interrupt. So is work in which
+     * a nested call was skipped, unless it has failed for a reason of its own.
      */
     private Optional<Throwable> outcomeOf(ClaimedRun run, @Nullable Throwable thrown) {
-        if (place.interruptions.haveHitThisThread() || (thrown == null && run.isAborted())) {
+        if (place.interruptions.haveHitThisThread()
+                || (thrown == null ? run.isAborted() : isOfSkippedCall(run, thrown))) {
             return Optional.of(new CancellationException());
         }
         return Optional.ofNullable(thrown)
@@ -211,6 +215,12 @@ final class ThreadTurn implements JobTurn {
                         : each)
                 .map(JobWork::asFailure)
                 .map(this::orBrokenOff);
+    }
+
+    private static boolean isOfSkippedCall(ClaimedRun run, Throwable error) {
+        return run.isAborted()
+                && (error instanceof RaftException
+                        || NestedExceptionUtils.getRootCause(error) instanceof RaftException);
     }
 
     /**

@@ -17,9 +17,7 @@ import org.slf4j.LoggerFactory;
  *   <li>The call of the job's own method passes without a check of the leadership. The claim has used the firing up. If
  *       the method were skipped, for instance because a handover has just begun, no instance would run that firing.
  *   <li>Any other call within the run is guarded as usual. If that call is skipped or cancelled, a part of the work is
- *       missing although the job sees no error, so the run is aborted.
- *   <li>A call on another thread, such as an event loop, does not show its run. If it is skipped after the loss of
- *       the leadership, all its runs are aborted. A planned handover does not count, because it lets the runs end.
+ *       missing, so the run is aborted even if the job catches the error.
  * </ul>
  *
  * <p>{@code ThreadTurn} creates the run. It is in a scoped value while the job works, and in Reactor's context
@@ -32,7 +30,6 @@ public final class ClaimedRun {
     private final Firing firing;
     private final @Nullable Method method;
     private final HeldLeadership calls;
-    private final int straySkipsBefore;
     private final AtomicBoolean isAborted = new AtomicBoolean();
 
     /** @param method the only method that is let through, or null if the job was made at run time */
@@ -40,7 +37,6 @@ public final class ClaimedRun {
         this.firing = firing;
         this.method = method;
         this.calls = calls;
-        this.straySkipsBefore = calls.straySkips();
     }
 
     /** Returns the run for which this thread works, or null. */
@@ -71,7 +67,7 @@ public final class ClaimedRun {
     }
 
     public boolean isAborted() {
-        return isAborted.get() || calls.straySkips() != straySkipsBefore;
+        return isAborted.get();
     }
 
     /** Makes the calls count for this run, in the work that the result runs. */

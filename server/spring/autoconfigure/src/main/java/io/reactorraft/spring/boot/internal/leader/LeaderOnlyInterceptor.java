@@ -1,12 +1,15 @@
 package io.reactorraft.spring.boot.internal.leader;
 
+import io.reactorraft.RaftException;
 import io.reactorraft.coordination.internal.leadership.HeldLeadership;
 import io.reactorraft.spring.LeaderOnly;
 import java.lang.reflect.Method;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
@@ -14,16 +17,14 @@ import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.core.ReactiveAdapter;
-import org.springframework.core.annotation.AnnotatedElementUtils;
-import org.springframework.scheduling.annotation.Scheduled;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
  * Intercepts each call of a {@link LeaderOnly} method in the bean's proxy. If this instance holds the leadership and is
  * not giving it up, the method runs, and {@link HeldLeadership} counts the call so that a handover can wait for it.
- * Otherwise the call returns an empty result. The method of a {@link ClaimedRun} always passes, and any other call
- * that is skipped or cancelled aborts the run that has made it.
+ * Otherwise the call fails with {@code NotLeader}, or returns an empty result if {@linkplain SpringCalls Spring has fired it}. The method
+ * of a {@link ClaimedRun} always passes, and any other call that is skipped or cancelled aborts the run that has made it.
  *
  * <p>An ordinary method is checked once, on the caller's thread, and runs to its end. A method that returns a publisher
  * is checked at each subscription, and its publisher is cancelled when the leadership is lost.
@@ -31,6 +32,15 @@ import reactor.core.publisher.Mono;
 final class LeaderOnlyInterceptor implements MethodInterceptor {
     private final LeaderOnlyMethods methods;
     private final LeaderGuards guards;
+    private final Map<Method, Boolean> mayBeFired = new ConcurrentHashMap<>();
+
+    /**
+     * One call of a method.
+     *
+     * @param name the unresolved name of the leadership
+     * @param isFired whether Spring itself has made the call
+     */
+    private record Call(String name, Method method, boolean isFired) {}
 
     LeaderOnlyInterceptor(LeaderOnlyMethods methods, LeaderGuards guards) {
         this.methods = methods;
@@ -47,7 +57,7 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
             // The method is called at each subscription, since its publisher may be subscribed to again and again.
             Callable<Publisher<?>> work =
                     () -> adapter.toPublisher(proceed(((ProxyMethodInvocation) call).invocableClone()));
-            return whileLeading(name, method, false, adapter, work);
+            return whileLeading(new Call(name, method, isFired(call, method)), false, adapter, work);
         }
         ClaimedRun run = ClaimedRun.current();
         if (run != null && run.isOf(method)) {
@@ -59,10 +69,8 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
         if (end == null) {
             if (run != null) {
                 run.abort(method);
-            } else if (!leadership.isHeld() && !isScheduled(method)) {
-                leadership.noteStraySkip();
             }
-            return nothing(result);
+            return skipped(new Call(name, method, isFired(call, method)), result);
         }
         Object value = null;
         try {
@@ -77,13 +85,18 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
         // A method may declare a wider type, such as Object, and still return a publisher that needs the guard.
         ReactiveAdapter hidden = value instanceof Publisher<?> ? LeaderOnlyMethods.adapter(value.getClass()) : null;
         Object publisher = value;
-        return hidden == null ? value : whileLeading(name, method, true, hidden, () -> hidden.toPublisher(publisher));
+        return hidden == null
+                ? value
+                : whileLeading(
+                        new Call(name, method, isFired(call, method)),
+                        true,
+                        hidden,
+                        () -> hidden.toPublisher(publisher));
     }
 
-    /** A timer's own call belongs to no run. */
-    private static boolean isScheduled(Method method) {
-        return !AnnotatedElementUtils.findMergedRepeatableAnnotations(method, Scheduled.class)
-                .isEmpty();
+    private boolean isFired(MethodInvocation call, Method method) {
+        return mayBeFired.computeIfAbsent(method, SpringCalls::mayFire)
+                && SpringCalls.isCallerOf(((ProxyMethodInvocation) call).getProxy());
     }
 
     /** Calls the method. Errors and checked exceptions are not wrapped, since the callers expect them as they are. */
@@ -97,14 +110,39 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
         }
     }
 
-    /** Returns the result of a skipped call. */
-    private static @Nullable Object nothing(Class<?> result) {
-        if (result == Optional.class) {
-            return Optional.empty();
+    /** Returns the result of a skipped call, or throws. */
+    private @Nullable Object skipped(Call call, Class<?> result) {
+        if (result != Object.class && result.isAssignableFrom(CompletableFuture.class)) {
+            return call.isFired
+                    ? CompletableFuture.completedFuture(null)
+                    : CompletableFuture.failedFuture(notRun(call));
         }
-        return result != Object.class && result.isAssignableFrom(CompletableFuture.class)
-                ? CompletableFuture.completedFuture(null)
-                : null;
+        if (!call.isFired) {
+            throw notRun(call);
+        }
+        return result == Optional.class ? Optional.empty() : null;
+    }
+
+    private RaftException notRun(Call call) {
+        return new RaftException.NotLeader(
+                describe(call.method) + " was not run, because this instance lacks " + leadershipOf(call)
+                        + ", or is giving it up",
+                null);
+    }
+
+    private RaftException cutShort(Call call) {
+        return new RaftException.OutcomeUnknown(
+                describe(call.method) + " was cancelled and may have run in part, because this instance"
+                        + " has lost or given up " + leadershipOf(call));
+    }
+
+    private static String describe(Method method) {
+        return "the @LeaderOnly method " + method.getDeclaringClass().getSimpleName() + "." + method.getName();
+    }
+
+    private String leadershipOf(Call call) {
+        String name = guards.nameOf(call.name);
+        return name.isEmpty() ? "the leadership of its group" : "the leadership '" + name + "'";
     }
 
     /**
@@ -114,8 +152,8 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
      *
      * @param wasCalled whether the method has already been called, and that call was reported
      */
-    private Object whileLeading(
-            String name, Method method, boolean wasCalled, ReactiveAdapter adapter, Callable<Publisher<?>> work) {
+    private Object whileLeading(Call made, boolean wasCalled, ReactiveAdapter adapter, Callable<Publisher<?>> work) {
+        Method method = made.method;
         ClaimedRun ofCaller = ClaimedRun.current();
         Flux<Object> guarded = Flux.deferContextual(context -> {
             ClaimedRun inContext = context.getOrDefault(ClaimedRun.class, null);
@@ -126,7 +164,7 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
             ClaimedRun onThread = ClaimedRun.current();
             ClaimedRun run = inContext != null ? inContext : onThread != null ? onThread : ofCaller;
             AtomicBoolean isDone = new AtomicBoolean();
-            HeldLeadership leadership = guards.of(name);
+            HeldLeadership leadership = guards.of(made.name);
             CallListener listener = wasCalled ? (same, runs) -> {} : guards::called;
             Flux<Object> call = leadership.beginPublisher(context, adapter.isMultiValue(), () -> {
                 listener.called(method, true);
@@ -138,11 +176,19 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
             if (call == null) {
                 listener.called(method, false);
             }
-            return (call == null ? Flux.empty() : call).doOnComplete(() -> {
-                if (run != null && !isDone.get()) {
+            Mono<Object> end = Mono.defer(() -> {
+                if (isDone.get()) {
+                    return Mono.empty();
+                }
+                if (run != null) {
                     run.abort(method);
                 }
+                // The guard of a web handler makes its own response of what it has observed.
+                return made.isFired || ObservedCall.of(method, context) != null
+                        ? Mono.empty()
+                        : Mono.error(call == null && !wasCalled ? notRun(made) : cutShort(made));
             });
+            return call == null ? end : call.concatWith(end);
         });
         return adapter.fromPublisher(adapter.isMultiValue() ? guarded : guarded.singleOrEmpty());
     }

@@ -49,7 +49,7 @@ public final class LeaderOnlyMethods extends StaticMethodMatcherPointcut {
     private static final String EXCEPTION_HANDLER = "org.springframework.web.bind.annotation.ExceptionHandler";
 
     /**
-     * The annotations of handlers whose framework takes a skipped call for a success. The listeners of Kafka, RabbitMQ
+     * The annotations of handlers whose framework may drop a message after its call has failed a few times. The listeners of Kafka, RabbitMQ
      * and JMS have {@code MessageMapping} as a meta-annotation.
      */
     private static final List<String> HANDLER_ANNOTATIONS = List.of(
@@ -203,9 +203,9 @@ public final class LeaderOnlyMethods extends StaticMethodMatcherPointcut {
         checkResult(method);
         if (isAnsweredFor(method, type)) {
             throw new IllegalStateException(
-                    "@LeaderOnly on " + method + " would acknowledge and drop each message or request that"
+                    "@LeaderOnly on " + method + " would fail each message or request that"
                             + " reaches an instance that does not lead: remove the annotation. Then start the listener on LeadershipGranted"
-                            + " and stop it on LeadershipRevoked, or do the work in RaftNode.leaderOnly, which fails on such an instance");
+                            + " and stop it on LeadershipRevoked, or put the annotation on a method that it calls, and handle NotLeader");
         }
     }
 

@@ -1,13 +1,13 @@
 package io.reactorraft.spring.boot.internal.leader;
 
 import java.lang.reflect.Method;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.util.context.ContextView;
 
 /**
- * Shows a caller whether the publisher of a guarded method was skipped, cancelled or done. The publisher completes
- * normally in all three cases, but the web's {@code HandlerGuard} must not answer a request with a success unless the
- * work was done.
+ * Shows a caller whether the publisher of a guarded method was skipped, cancelled or done. The publisher then completes
+ * normally in all three cases, so that the web's {@code HandlerGuard} can tell them from the errors of the work itself.
  *
  * <p>The caller puts this object into the context of one subscription, and {@link LeaderOnlyInterceptor} records the
  * progress in it. Thread-safe.
@@ -31,12 +31,18 @@ public final class ObservedCall {
         return outcome;
     }
 
+    /** Returns the context's observer of this method, or null. */
+    static @Nullable ObservedCall of(Method called, ContextView context) {
+        ObservedCall call = context.getOrDefault(ObservedCall.class, null);
+        return call != null && call.method.getName().equals(called.getName()) ? call : null;
+    }
+
     /**
      * Makes the work record its progress, if the context has an observer of this method. Nested calls are not observed.
      */
     static Flux<Object> reporting(Flux<Object> work, Method called, boolean isMultiValue, ContextView context) {
-        ObservedCall call = context.getOrDefault(ObservedCall.class, null);
-        if (call == null || !call.method.getName().equals(called.getName())) {
+        ObservedCall call = of(called, context);
+        if (call == null) {
             return work;
         }
         call.outcome = Outcome.BEGUN;

@@ -17,11 +17,13 @@ public final class LockWaits {
         listener = waits;
     }
 
-    /** As {@link FencedLock#hold(Function)}. */
-    <T> Mono<T> hold(FencedLock lock, Function<? super Grant, ? extends Mono<? extends T>> work) {
+    /** Passes the work to {@code hold}, which is a method of a {@link FencedLock}. */
+    <T> Mono<T> measure(
+            Function<Function<Grant, Mono<? extends T>>, Mono<T>> hold,
+            Function<? super Grant, ? extends Mono<? extends T>> work) {
         return Mono.defer(() -> {
             Wait wait = new Wait();
-            return lock.<T>hold(grant -> {
+            return hold.apply(grant -> {
                         wait.end(true);
                         return work.apply(grant);
                     })

@@ -17,10 +17,18 @@ class WatchedLock implements FencedLock {
         this.calls = calls;
     }
 
-    /** A hold waits for a group by itself, or has a limit of its own. */
     @Override
     public <T> Mono<T> hold(Function<? super Grant, ? extends Mono<? extends T>> work) {
-        Mono<T> held = calls.waits().hold(lock, work);
+        return watched(calls.waits().<T>measure(lock::hold, work));
+    }
+
+    @Override
+    public <T> Mono<T> holdUntilCancelled(Function<? super Grant, ? extends Mono<? extends T>> work) {
+        return watched(calls.waits().<T>measure(lock::holdUntilCancelled, work));
+    }
+
+    /** A hold waits for a group by itself, or has a limit of its own. */
+    private <T> Mono<T> watched(Mono<T> held) {
         return calls.early().isNeeded() ? calls.early().ifWaitedFor(held) : held;
     }
 

@@ -166,7 +166,7 @@ public final class NodeAssembly {
             return new InvalidRaftPropertyException(
                     Form.ACCEPT_LOSS_PROPERTY,
                     "is not true: " + refused.reason(),
-                    "Set " + Form.ACCEPT_LOSS_PROPERTY + "=true if the application can fill that state again."
+                    "Set " + Form.ACCEPT_LOSS_PROPERTY + "=true if the application can bear that."
                             + " Otherwise set " + Form.DATABASE_PROPERTY
                             + "=true. Or give each instance a volume, and use reactor-raft.dns.service or reactor-raft.members.",
                     refused);

@@ -13,8 +13,8 @@ import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
 
 /**
- * Queues the runs of jobs for the threads of one scheduler or pool, and keeps jobs running if a thread hangs. Spring
- * Boot's scheduler has only one thread, so one run that hangs would block all jobs. If an operator frees such a run, a
+ * Queues the runs of jobs for the threads of one scheduler or pool, and keeps jobs running if a thread hangs. A pool
+ * has no thread to spare, so one run that hangs would block its job for ever, and perhaps others. If an operator frees such a run, a
  * stand-in thread serves the queue until the hanging thread returns.
  *
  * <p>A turn is the task of one run, which {@code ThreadTurn} adds. Turns wait in this class. The executor only gets

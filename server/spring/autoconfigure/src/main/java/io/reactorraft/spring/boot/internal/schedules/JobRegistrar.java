@@ -31,6 +31,8 @@ public final class JobRegistrar extends ScheduledTaskRegistrar {
     /** Whether Spring has started its tasks. A task that is added later, as for a lazy bean, starts at once. */
     private boolean isStarted;
 
+    private volatile Consumer<ScheduledMethod> beforeStart = method -> {};
+
     /** The callback for the {@code @Scheduled} annotation that Spring is parsing on this thread. */
     public interface Reading {
         /** Takes over the task that Spring has created, or returns null to leave the task to Spring. */
@@ -89,9 +91,24 @@ public final class JobRegistrar extends ScheduledTaskRegistrar {
         boolean startsNow = add(taken);
         taken.method.handle().cancelled().doFinally(signal -> remove(taken)).subscribe();
         if (startsNow) {
-            taken.start.accept(this);
+            start(taken);
         }
         return taken.keepsItsTimer ? null : taken.method.handle().registrar();
+    }
+
+    /** Sets what is done before each intercepted task starts. */
+    public void beforeEachStart(Consumer<ScheduledMethod> step) {
+        beforeStart = step;
+    }
+
+    private void start(Taken taken) {
+        beforeStart.accept(taken.method);
+        taken.start.accept(this);
+    }
+
+    /** Returns the number of intercepted tasks, and at least 1. */
+    public synchronized int size() {
+        return Math.max(1, byId.size());
     }
 
     private synchronized boolean add(Taken taken) {
@@ -115,7 +132,7 @@ public final class JobRegistrar extends ScheduledTaskRegistrar {
             isStarted = true;
             all = List.copyOf(byId.values());
         }
-        all.forEach(each -> each.start.accept(this));
+        all.forEach(this::start);
     }
 
     /**

@@ -1,22 +1,27 @@
 package io.reactorraft.spring.boot.internal.schedules;
 
 import io.reactorraft.coordination.Schedule;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
 import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.time.zone.ZoneOffsetTransition;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.scheduling.config.CronTask;
 import org.springframework.scheduling.config.FixedDelayTask;
 import org.springframework.scheduling.config.IntervalTask;
 import org.springframework.scheduling.config.Task;
-import org.springframework.scheduling.support.CronTrigger;
-import org.springframework.scheduling.support.SimpleTriggerContext;
+import org.springframework.scheduling.support.CronExpression;
 import org.springframework.util.StringUtils;
 
 /**
- * Converts the tasks that Spring has parsed from {@code @Scheduled} into the coordination's {@link Schedule}s. Spring's
- * own trigger computes the times of a cron expression, so the expression means the same as without {@code @LeaderOnly}.
+ * Converts the tasks that Spring has parsed from {@code @Scheduled} into the coordination's {@link Schedule}s. Spring
+ * computes the times of a cron expression, but would skip or repeat a firing when daylight saving time begins or ends.
  * {@code JobSchedulingProcessor} and {@code RaftJobs} use this class, which has no state.
  */
 public final class TaskSchedules {
@@ -31,26 +36,50 @@ public final class TaskSchedules {
 
     private TaskSchedules() {}
 
-    /**
-     * A cron schedule. A trigger without a zone of its own uses the zone of its clock, so the clock is given
-     * {@code zone}.
-     */
-    private record Cron(CronTrigger trigger, ZoneId zone) implements Schedule {
+    /** A cron schedule. An expression with fixed hours follows the wall clock, and any other keeps its real intervals. */
+    private record Cron(String text, CronExpression expression, boolean hasFixedHours, ZoneId zone)
+            implements Schedule {
+
+        static Cron of(String text, ZoneId zone) {
+            CronExpression expression = CronExpression.parse(text.strip());
+            LocalDateTime first = expression.next(LocalDate.EPOCH.atStartOfDay());
+            boolean isHourly = first != null
+                    && IntStream.range(0, 24)
+                            .mapToObj(first::withHour)
+                            .allMatch(time -> time.equals(expression.next(time.minusNanos(1))));
+            return new Cron(text.strip(), expression, !isHourly, zone);
+        }
+
         @Override
         public @Nullable Instant next(Instant after) {
-            SimpleTriggerContext context = new SimpleTriggerContext(Clock.fixed(after, zone));
-            context.update(after, after, after);
-            return trigger.nextExecution(context);
+            if (!hasFixedHours) {
+                ZonedDateTime next = expression.next(after.atZone(zone));
+                return next == null ? null : next.toInstant();
+            }
+            // While an hour repeats itself, its later times have passed already.
+            return Stream.iterate(
+                            expression.next(LocalDateTime.ofInstant(after, zone)), Objects::nonNull, expression::next)
+                    .map(this::whenTheClockReaches)
+                    .filter(after::isBefore)
+                    .findFirst()
+                    .orElse(null);
+        }
+
+        private Instant whenTheClockReaches(LocalDateTime time) {
+            ZoneOffsetTransition change = zone.getRules().getTransition(time);
+            return change != null && change.isGap()
+                    ? change.getInstant()
+                    : time.atZone(zone).toInstant();
         }
 
         @Override
         public String description() {
-            return "cron " + shortened(trigger.getExpression().strip()) + " in " + zone;
+            return "cron " + shortened(text) + " in " + zone;
         }
     }
 
     public static Schedule cron(String expression, ZoneId zone) {
-        return new Cron(new CronTrigger(expression.strip(), zone), zone);
+        return Cron.of(expression, zone);
     }
 
     /**
@@ -61,9 +90,8 @@ public final class TaskSchedules {
         if (!(task instanceof CronTask cron)) {
             return of((IntervalTask) task);
         }
-        CronTrigger trigger = (CronTrigger) cron.getTrigger();
-        return new Cron(
-                trigger,
+        return Cron.of(
+                cron.getExpression(),
                 StringUtils.hasText(zone)
                         ? StringUtils.parseTimeZoneString(zone).toZoneId()
                         : ofScheduler);

@@ -35,7 +35,7 @@ import reactor.core.publisher.Flux;
 
 /**
  * Gives the dispatchers of WebFlux and MVC a proxy of their own for each controller with {@link LeaderOnly} handlers. Through that proxy, a
- * call that the guard skips fails. All other callers have the bean itself, whose skipped calls do nothing.
+ * call that the guard skips gets a response that says so. All other callers have the bean itself, and get a {@code RaftException}.
  */
 public final class GuardedHandlers implements BeanPostProcessor, DisposableBean {
     private final ConfigurableListableBeanFactory beans;

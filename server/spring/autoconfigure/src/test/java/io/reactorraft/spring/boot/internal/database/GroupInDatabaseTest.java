@@ -215,14 +215,11 @@ class GroupInDatabaseTest {
     void aStartWithoutTheDatabaseWaitsAndMakesTheTableLater() throws SQLException {
         SwitchedSource source = new SwitchedSource(database.plain);
         source.goAway();
-        APPLICATION
-                .withBean(DataSource.class, () -> source)
-                .withPropertyValues("reactor-raft.discovery.patience=0")
-                .run(context -> {
-                    awaitWaiting(context);
-                    source.isAway = false;
-                    awaitGroup(context);
-                });
+        APPLICATION.withBean(DataSource.class, () -> source).run(context -> {
+            awaitWaiting(context);
+            source.isAway = false;
+            awaitGroup(context);
+        });
     }
 
     @Test

@@ -107,6 +107,25 @@ class TableSetupTest {
     }
 
     @Test
+    @Tag("slow")
+    void aRenamedApplicationIsRefusedUntilItSaysWhichGroupItMeans() {
+        ApplicationContextRunner renamed =
+                database.over("jdbc").withPropertyValues("spring.application.name=box-office");
+        database.over("jdbc")
+                .withPropertyValues("spring.application.name=theatre")
+                .run(TestDatabase::awaitGroup);
+
+        renamed.run(context -> assertThat(context)
+                .getFailure()
+                .rootCause()
+                .hasMessageContainingAll("'box-office/default' would begin a new and empty group", "theatre/default"));
+        assertThat(database.groups()).containsExactly("theatre/default");
+
+        renamed.withPropertyValues("reactor-raft.cluster-id=box-office").run(TestDatabase::awaitGroup);
+        renamed.run(TestDatabase::awaitGroup); // now it has a record of its own
+    }
+
+    @Test
     void aSilentDatabaseHoldsTheStartUpForOneAttempt() {
         SqlGroupStore silent = mock(SqlGroupStore.class);
         when(silent.isEmbedded()).thenReturn(Mono.never());

@@ -152,6 +152,7 @@ class LateLossTest {
                     }
                 })
                 .withConfiguration(AutoConfigurations.of(RaftIntegrationAutoConfiguration.class))
+                .withPropertyValues("reactor-raft.integration.group-events=true")
                 .run(context -> {
                     Soon.until("it has the role", () -> count(OnGrantedEvent.class) == 1);
                     context.getBean(TestRaft.class).moveLeadershipTo("n2");

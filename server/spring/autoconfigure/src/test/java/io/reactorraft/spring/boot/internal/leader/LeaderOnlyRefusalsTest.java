@@ -1,14 +1,17 @@
 package io.reactorraft.spring.boot.internal.leader;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.reactivex.rxjava3.core.Completable;
 import io.reactivex.rxjava3.core.Single;
+import io.reactorraft.RaftException;
 import io.reactorraft.spring.LeaderOnly;
 import io.reactorraft.spring.boot.SettableLeadership;
 import jakarta.annotation.PostConstruct;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
+import java.util.List;
 import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -182,7 +185,7 @@ class LeaderOnlyRefusalsTest {
         runner.withAllowCircularReferences(true)
                 .withUserConfiguration(Egg.class, Hen.class)
                 .run(context -> {
-                    context.getBean(Hen.class).egg.run();
+                    assertThatThrownBy(context.getBean(Hen.class).egg::run).isInstanceOf(RaftException.NotLeader.class);
                     assertThat(Work.RUNS).hasValue(0);
                 });
     }
@@ -447,7 +450,7 @@ class LeaderOnlyRefusalsTest {
         runner.withUserConfiguration(type)
                 .run(context -> assertThat(context)
                         .getFailure()
-                        .hasStackTraceContaining("would acknowledge and drop")
+                        .hasStackTraceContaining("would fail each message")
                         .hasStackTraceContaining("start the listener on LeadershipGranted"));
     }
 
@@ -474,7 +477,7 @@ class LeaderOnlyRefusalsTest {
         Work.RUNS.set(0);
         runner.withUserConfiguration(HasHelpers.class).run(context -> {
             HasHelpers bean = context.getBean(HasHelpers.class);
-            bean.run();
+            assertThatThrownBy(bean::run).isInstanceOf(RaftException.NotLeader.class);
             assertThat(Work.RUNS).hasValue(0);
             leadership.lead(1);
             bean.run();
@@ -513,20 +516,17 @@ class LeaderOnlyRefusalsTest {
         Work.RUNS.set(0);
         runner.withUserConfiguration(One.class, Two.class, Scoped.class, Generic.class, ByInterface.class, Wide.class)
                 .run(context -> {
-                    Runnable all = () -> {
-                        context.getBean(Two.class).one().run();
-                        context.getBean(Scoped.class).run();
-                        ((Job<?>) context.getBean(Generic.class)).run();
-                        ((Mono<?>) ((Job<?>) context.getBean(Generic.class)).run()).block();
-                        context.getBean(Marked.class).run();
-                        reactor.adapter.JdkFlowAdapter.flowPublisherToFlux(
-                                        context.getBean(Wide.class).flow())
-                                .blockLast();
-                    };
-                    all.run();
+                    List<Runnable> calls = List.of(
+                            context.getBean(Two.class).one()::run,
+                            context.getBean(Scoped.class)::run,
+                            ((Mono<?>) ((Job<?>) context.getBean(Generic.class)).run())::block,
+                            context.getBean(Marked.class)::run,
+                            reactor.adapter.JdkFlowAdapter.flowPublisherToFlux(
+                                    context.getBean(Wide.class).flow())::blockLast);
+                    calls.forEach(call -> assertThatThrownBy(call::run).isInstanceOf(RaftException.NotLeader.class));
                     assertThat(Work.RUNS).hasValue(0);
                     leadership.lead(1);
-                    all.run();
+                    calls.forEach(Runnable::run);
                     assertThat(Work.RUNS).hasValue(5);
                 });
     }

@@ -1,7 +1,9 @@
 package io.reactorraft.spring.boot.internal.leader;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.reactorraft.RaftException;
 import io.reactorraft.spring.LeaderOnly;
 import io.reactorraft.spring.boot.SettableLeadership;
 import java.time.Duration;
@@ -10,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
@@ -81,11 +84,10 @@ class NamedLeaderOnlyTest {
         runner.withBean(Jobs.class, () -> target).run(context -> {
             assertThat(seats).containsOnlyKeys("invoices", "reports");
             Jobs jobs = context.getBean(Jobs.class);
-            Runnable all = () -> {
-                jobs.report();
-                jobs.invoice();
-                jobs.lead();
-            };
+            Runnable all = () -> Stream.<Runnable>of(jobs::report, jobs::invoice, jobs::lead)
+                    .forEach(call -> Mono.fromRunnable(call)
+                            .onErrorComplete(RaftException.NotLeader.class)
+                            .block());
             all.run();
             assertThat(target.runs).hasValue(0);
             seat("invoices").give();
@@ -108,14 +110,14 @@ class NamedLeaderOnlyTest {
         runner.withBean(Jobs.class, () -> target).run(context -> {
             group.lead(1);
             Flux<Integer> work = context.getBean(Jobs.class).stream();
-            StepVerifier.create(work).expectComplete().verify(SOON);
+            StepVerifier.create(work).expectError(RaftException.NotLeader.class).verify(SOON);
             seat("invoices").give();
             StepVerifier.create(work)
                     .then(() -> group.follow(2)) // means nothing here
                     .then(() -> target.stream.next(8))
                     .expectNext(8)
                     .then(seat("invoices")::take)
-                    .expectComplete()
+                    .expectError(RaftException.OutcomeUnknown.class)
                     .verify(SOON);
             target.stream.assertCancelled(1);
         });
@@ -142,7 +144,8 @@ class NamedLeaderOnlyTest {
                         .addFirst(new MapPropertySource("file", Map.of("region", "east "))))
                 .run(context -> {
                     assertThat(seats).containsOnlyKeys("sync-east", "EAST", "mail");
-                    assertThat(context.getBean(Regional.class).sync()).isNull();
+                    assertThatThrownBy(context.getBean(Regional.class)::sync)
+                            .hasMessageContaining("lacks the leadership 'sync-east'");
                     seat("sync-east").give();
                     assertThat(context.getBean(Regional.class).sync()).isEqualTo("synced");
                 });

@@ -24,7 +24,7 @@ class RefusedAddressesTest {
                 "id=n1 members=n1=127.0.0.1:0 listen=7001 | listen | both a host and a port",
                 "id=n1 address=127.0.0.1:0 join=127.0.0.1:7002/raft | join | leave out any path",
                 "id=orders-0 dns.service=.svc | dns | a name is missing before a dot",
-                "standalone=false discovery.name=localhost address=me@127.0.0.1:7001 | address | leave out any user"
+                "standalone=false discovery.name=localhost discovery.state-may-be-lost=true address=me@127.0.0.1:7001 | address | leave out any user"
             })
     void thePropertyAndTheCauseAreNamed(String properties, String property, String cause) {
         new ApplicationContextRunner()

@@ -3,7 +3,6 @@ package io.reactorraft.spring.boot.internal.tables;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.reactorraft.Discovery;
 import io.reactorraft.RaftException;
 import io.reactorraft.RaftNode;
 import io.reactorraft.coordination.internal.state.CoordinationState;
@@ -20,7 +19,6 @@ import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -150,23 +148,6 @@ class TablesAtStartTest {
                 "reactor-raft.data-dir=" + directory)) {
             Soon.until("the event", () -> member.getBean(Hall.class).delivered().contains(new Released(7)));
         }
-    }
-
-    @Test
-    @Tag("slow")
-    void discoveryWithoutADurablePlaceFailsTheStart(CapturedOutput output) {
-        String address = "127.0.0.1:" + FreePorts.one();
-        Discovery alone = () -> Mono.just(Set.of(address));
-
-        assertThatThrownBy(() -> start(
-                        context -> {
-                            hall(context);
-                            context.registerBean(Discovery.class, () -> alone);
-                        },
-                        "reactor-raft.address=" + address,
-                        "reactor-raft.discovery.settle=1s"))
-                .isInstanceOf(TablesRefusedException.class);
-        assertThat(output.toString()).containsSubsequence("Description:", "state-may-be-lost=true", "Action:");
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.reactorraft.spring.boot.internal.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.RaftException;
 import io.reactorraft.coordination.Grant;
 import io.reactorraft.spring.LeaderOnly;
 import io.reactorraft.spring.boot.SettableLeadership;
@@ -142,7 +143,7 @@ class GuardedHandlersTest {
     record Unguarded(Imports imports) {
         @PostMapping("/calls")
         Mono<String> calls() {
-            return imports.mono().then(Mono.just("skipped: " + imports.text()));
+            return imports.mono().thenReturn("ran").onErrorReturn(RaftException.NotLeader.class, "refused");
         }
     }
 
@@ -181,7 +182,7 @@ class GuardedHandlersTest {
         leadership.follow(1);
         application().run(context -> {
             PATHS.forEach(path -> expectRefusal(context, path, "n2"));
-            post(context, "/calls").expectBody(String.class).isEqualTo("skipped: null");
+            post(context, "/calls").expectBody(String.class).isEqualTo("refused");
 
             leadership.lead(2);
 
@@ -286,6 +287,6 @@ class GuardedHandlersTest {
                 .withBean(Messages.class)
                 .run(context -> assertThat(context)
                         .getFailure()
-                        .hasStackTraceContaining("Messages.receive() would acknowledge and drop"));
+                        .hasStackTraceContaining("Messages.receive() would fail each message"));
     }
 }
