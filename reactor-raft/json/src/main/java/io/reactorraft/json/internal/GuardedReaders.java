@@ -25,6 +25,7 @@ import tools.jackson.databind.KeyDeserializer;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.deser.bean.BeanDeserializerBase;
+import tools.jackson.databind.deser.jdk.EnumDeserializer;
 import tools.jackson.databind.deser.std.DelegatingDeserializer;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.type.CollectionType;
@@ -33,7 +34,7 @@ import tools.jackson.databind.type.ReferenceType;
 import tools.jackson.databind.util.NameTransformer;
 import tools.jackson.databind.util.TokenBuffer;
 
-/** Wraps the deserializers of Jackson, for {@link JsonMigration}, {@link UnreportedProperties} and {@link Narrowing}. */
+/** Wraps the deserializers of Jackson, for {@link JsonMigration}, {@link UnreportedProperties}, {@link Narrowing} and {@link NumberGuard}. */
 @SuppressWarnings("serial") // a mapper of the codecs is never serialized
 final class GuardedReaders extends ValueDeserializerModifier {
     private final Dialect dialect;
@@ -50,8 +51,14 @@ final class GuardedReaders extends ValueDeserializerModifier {
     public ValueDeserializer<?> modifyDeserializer(
             DeserializationConfig config, BeanDescription.Supplier bean, ValueDeserializer<?> given) {
         Class<?> type = bean.getBeanClass();
-        if (Narrowing.concerns(type, dialect) && JsonTypes.isOfPlatform(given.getClass())) {
-            return new OfLeaves(given, type, null);
+        if (JsonTypes.isOfPlatform(given.getClass())) {
+            boolean narrows = Narrowing.concerns(type, dialect);
+            ValueDeserializer<?> leaf = narrows ? new OfLeaves(given, type, null) : given;
+            if (NumberGuard.concerns(type)) {
+                return new NumberGuard(leaf, type, types, false);
+            } else if (narrows) {
+                return leaf;
+            }
         }
         ValueDeserializer<?> reader = given;
         UnreportedProperties unreported = null;
@@ -81,6 +88,15 @@ final class GuardedReaders extends ValueDeserializerModifier {
         return migration == null && singleton == null && unreported == null
                 ? reader
                 : new OfObjects(reader, migration, singleton, unreported);
+    }
+
+    /** An enum with a {@code @JsonCreator} has another reader, and decides itself what a number means. */
+    @Override
+    public ValueDeserializer<?> modifyEnumDeserializer(
+            DeserializationConfig config, JavaType type, BeanDescription.Supplier bean, ValueDeserializer<?> given) {
+        return given instanceof EnumDeserializer && NumberGuard.concerns(type.getRawClass())
+                ? new NumberGuard(given, type.getRawClass(), types, false)
+                : given;
     }
 
     @Override
@@ -115,7 +131,12 @@ final class GuardedReaders extends ValueDeserializerModifier {
         return new KeyDeserializer() {
             @Override
             public Object deserializeKey(String key, DeserializationContext context) {
-                return whole(key, type.getRawClass(), given.deserializeKey(key, context), context, null);
+                Class<?> raw = type.getRawClass();
+                Object value = given.deserializeKey(key, context);
+                if (NumberGuard.isDate(raw)) {
+                    NumberGuard.requireOwnKey(key, raw, value, types);
+                }
+                return whole(key, raw, value, context, null);
             }
         };
     }

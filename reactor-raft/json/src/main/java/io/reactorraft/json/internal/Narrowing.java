@@ -113,7 +113,7 @@ final class Narrowing {
                 || stored.subtract(new BigDecimal(number.doubleValue())).abs().compareTo(stored.ulp()) < 0;
     }
 
-    private static JsonFailure refusal(String what) {
+    static JsonFailure refusal(String what) {
         return new JsonFailure(
                 "the JSON has " + what
                         + ". Run the release that wrote it. Or keep the former type, or convert the property in a @JsonMigration",
