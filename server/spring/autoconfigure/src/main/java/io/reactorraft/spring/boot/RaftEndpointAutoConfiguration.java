@@ -27,8 +27,10 @@ public class RaftEndpointAutoConfiguration {
     @Bean
     @ConditionalOnBean(HostRunner.class)
     @Conditional({OnForm.Host.class, EndpointAccess.ToRaft.class})
-    HostEndpoint raftHostEndpoint(HostRunner runner) {
-        return new HostEndpoint(runner.host());
+    HostEndpoint raftHostEndpoint(HostRunner runner, ApplicationContext context) {
+        EndpointAccess access = EndpointAccess.ofRaft(context.getEnvironment());
+        access.warnIfOpen(context, "fill the disk with backups");
+        return new HostEndpoint(runner.host(), access, BackupProperties.of(context.getEnvironment()));
     }
 
     @Bean

@@ -50,7 +50,7 @@ public final class RaftEndpoint {
     private final BackupOperation backup;
 
     public RaftEndpoint(RaftNode<?, ?> node, @Nullable RaftHost host, EndpointAccess access, BackupProperties backups) {
-        this.backup = new BackupOperation(node, backups);
+        this.backup = new BackupOperation(node, host, backups);
         this.node = node;
         this.host = host;
         this.access = access;
@@ -168,7 +168,7 @@ public final class RaftEndpoint {
         };
     }
 
-    private static void log(@Nullable String reason, String... request) {
+    static void log(@Nullable String reason, String... request) {
         LOG.info("/actuator/raft/{} was called{}", String.join("/", request), reason == null ? "" : ": " + reason);
     }
 
@@ -253,7 +253,7 @@ public final class RaftEndpoint {
                         + " skip/{index}/{absent voters}, bootstrap-without/{address} or add/{id}/{host:port}");
     }
 
-    private static WebEndpointResponse<Map<String, Object>> answer(Supplier<Mono<Map<String, Object>>> request) {
+    static WebEndpointResponse<Map<String, Object>> answer(Supplier<Mono<Map<String, Object>>> request) {
         return EndpointAnswers.await(Mono.defer(request).map(WebEndpointResponse::new));
     }
 }

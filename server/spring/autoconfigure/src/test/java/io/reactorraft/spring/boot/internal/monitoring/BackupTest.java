@@ -3,12 +3,14 @@ package io.reactorraft.spring.boot.internal.monitoring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.Codec;
+import io.reactorraft.RaftHost;
 import io.reactorraft.RaftNode;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.coordination.SharedMap;
 import io.reactorraft.spring.boot.RaftAutoConfiguration;
 import io.reactorraft.spring.boot.RaftCoordinationAutoConfiguration;
 import io.reactorraft.spring.boot.RaftEndpointAutoConfiguration;
+import io.reactorraft.spring.boot.RaftHostAutoConfiguration;
 import io.reactorraft.spring.boot.Soon;
 import io.reactorraft.spring.boot.Total;
 import io.reactorraft.testkit.internal.fixtures.FreePorts;
@@ -43,12 +45,15 @@ class BackupTest {
     Path directory;
 
     private ApplicationContextRunner application() {
+        return withoutStateMachine().withBean(Total.class);
+    }
+
+    private ApplicationContextRunner withoutStateMachine() {
         return new ApplicationContextRunner()
                 .withConfiguration(AutoConfigurations.of(
                         RaftAutoConfiguration.class,
                         RaftCoordinationAutoConfiguration.class,
                         RaftEndpointAutoConfiguration.class))
-                .withBean(Total.class)
                 .withPropertyValues(
                         "management.endpoint.raft.access=UNRESTRICTED",
                         "management.endpoints.web.exposure.include=raft",
@@ -180,5 +185,76 @@ class BackupTest {
                                 .getBody())
                         .asString()
                         .contains("reactor-raft.backup.directory"));
+    }
+
+    private RaftHost host(String folder) {
+        return RaftHost.builder("h1")
+                .members("h1=127.0.0.1:" + FreePorts.one())
+                .dataDir(directory.resolve(folder))
+                .build();
+    }
+
+    private static ApplicationContextRunner withHost(ApplicationContextRunner application, RaftHost host) {
+        return application
+                .withConfiguration(AutoConfigurations.of(RaftHostAutoConfiguration.class))
+                .withBean(RaftHost.class, () -> host);
+    }
+
+    private static long add(RaftNode<Long, Long> group, long amount) {
+        return group.start()
+                .then(group.ready())
+                .then(group.propose(amount))
+                .blockOptional(Soon.LIMIT)
+                .orElseThrow()
+                .result();
+    }
+
+    @Test
+    void eachGroupOfAHostGetsAFile() {
+        RaftHost host = host("old");
+        withHost(inANewDatabase(), host).run(context -> {
+            add(context, 5, 5);
+            add(host.group("shop/orders", new Total()).build(), 7);
+            RaftNode<Void, Void> election = host.group("election").build();
+            election.start().then(election.ready()).block(Soon.LIMIT);
+
+            Map<String, Object> answer = Objects.requireNonNull(
+                    context.getBean(RaftEndpoint.class).act("backup", null).getBody());
+
+            assertThat(answer).containsOnlyKeys("file", "groups");
+            Map<?, ?> groups = (Map<?, ?>) Objects.requireNonNull(answer.get("groups"));
+            assertThat(groups.keySet().toArray()).containsExactly("election", "shop/orders");
+            files.add(Path.of(String.valueOf(groups.get("shop/orders"))));
+        });
+
+        RaftHost next = host("new");
+        try {
+            assertThat(add(
+                            next.group("shop/orders", new Total())
+                                    .restore(files.getFirst())
+                                    .build(),
+                            1))
+                    .isEqualTo(8);
+        } finally {
+            next.stop().block(Soon.LIMIT);
+        }
+    }
+
+    @Test
+    void aGroupThatIsLeftOutFailsTheBackupButNotThatOfTheOthers() {
+        RaftHost host = host("old");
+        withHost(withoutStateMachine(), host).run(context -> {
+            add(host.group("orders", new Total()).build(), 7);
+            RaftNode<Long, Long> retired = host.group("retired", new Total()).build();
+            add(retired, 1);
+            retired.stop().block(Soon.LIMIT);
+
+            WebEndpointResponse<Map<String, Object>> answer =
+                    context.getBean(HostEndpoint.class).act("backup", null);
+
+            assertThat(answer.getStatus()).isEqualTo(503);
+            assertThat(answer.getBody()).asString().contains("retired=it has data but no node");
+            assertThat(directory.resolve("backups")).isDirectoryContaining("glob:**-orders.zip");
+        });
     }
 }
