@@ -24,6 +24,7 @@ import io.reactorraft.spi.Transport;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -134,7 +135,22 @@ final class NodePlan<C, R> {
         return maker.create(settings, services, stateMachine, parts, signals);
     }
 
+    Mono<Void> found(Flux<ByteBuffer> state) {
+        if (!parts.isEmpty() && !isSelfManaged) {
+            throw new IllegalArgumentException(
+                    "node '" + id + "' has the parts " + parts.keySet()
+                            + ", which found(state) would leave empty: pass their states in found(state, ofParts), or Map.of() if they are new");
+        }
+        return found(state, Map.of(), new OmittedParts(_ -> true));
+    }
+
     Mono<Void> found(Flux<ByteBuffer> state, Map<String, Flux<ByteBuffer>> ofParts) {
+        Set<String> unlisted = new HashSet<>(parts.keySet());
+        unlisted.removeAll(ofParts.keySet());
+        return found(state, ofParts, new OmittedParts(unlisted::contains));
+    }
+
+    private Mono<Void> found(Flux<ByteBuffer> state, Map<String, Flux<ByteBuffer>> ofParts, OmittedParts omitted) {
         NodeSettings settings = settings();
         ofParts.keySet().stream().filter(name -> !parts.containsKey(name)).forEach(name -> {
             throw new IllegalArgumentException("node '" + id + "' has no part '" + name + "': add it with part(...)");
@@ -149,14 +165,14 @@ final class NodePlan<C, R> {
         guarded.replaceAll((name, ofPart) -> new KnownVersion(
                         Machine.describe(name),
                         Objects.requireNonNull(parts.get(name)).version())
-                .guard(ofPart));
+                .guard(omitted.guard(ofPart)));
         return new BootstrapFromBackup(settings, stateMachine.version(), guarded)
                 .write(
                         logStore == null ? theOne(LogStore.class) : logStore,
                         ownsLogStore,
                         snapshotStore == null ? theOne(SnapshotStore.class) : snapshotStore,
                         snapshotStore == null,
-                        new KnownVersion(Machine.describe(""), stateMachine.version()).guard(state));
+                        new KnownVersion(Machine.describe(""), stateMachine.version()).guard(omitted.guard(state)));
     }
 
     private RaftNode<C, R> buildSelfManaged() {

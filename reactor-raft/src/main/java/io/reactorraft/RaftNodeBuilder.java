@@ -343,17 +343,19 @@ public final class RaftNodeBuilder<C, R> {
      * {@code state}. Do not use a partly written directory: empty it, and try again.
      *
      * <p>It also fails with that exception if {@link SavedState} reads a state from a backup that was written under a later
-     * {@link StateMachine#version} than this node's state machine or part knows.
+     * {@link StateMachine#version} than this node's state machine or part knows, or from a file that also has the state of a
+     * {@link #part}, such as the tables.
      *
      * @param state the bytes that {@link StateMachine#snapshot} has emitted
-     * @throws IllegalArgumentException in the same cases as {@link #build}
+     * @throws IllegalArgumentException in the same cases as {@link #build}, and if the node has parts: use {@link #found(Flux, Map)} then
      */
     public Mono<Void> found(Flux<ByteBuffer> state) {
-        return found(state, Map.of());
+        return plan.found(state);
     }
 
     /**
-     * Like {@link #found(Flux)}, with initial states for the parts as well.
+     * Like {@link #found(Flux)}, with initial states for the parts as well. It fails if {@link SavedState} reads from a file that has the
+     * state of one of this builder's parts, and that part is not listed. To drop that state, use a builder without the part.
      *
      * @param ofParts the snapshot of each {@link #part}, by its name. A part that is not listed starts empty
      */

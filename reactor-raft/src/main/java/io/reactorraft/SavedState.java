@@ -7,6 +7,8 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.zip.CRC32;
 import java.util.zip.CheckedInputStream;
 import java.util.zip.ZipEntry;
@@ -27,6 +29,9 @@ import reactor.core.publisher.Mono;
  */
 public final class SavedState {
 
+    /** Matches the entry that begins the state of a part. */
+    private static final Pattern PART = Pattern.compile("(?:backup-1/)?parts/(.+)/(?:buffers|0)");
+
     private SavedState() {}
 
     /** Emits the snapshot buffers of the application's main state machine. */
@@ -44,13 +49,25 @@ public final class SavedState {
                         () -> new ZipFile(file.toFile()),
                         zip -> {
                             ZipEntry all = zip.getEntry("backup-1/" + folder + "buffers");
-                            return all != null
+                            Flux<ByteBuffer> buffers = all != null
                                     ? requireKnownVersion(zip, folder).thenMany(ofBackup(zip, all))
                                     : Flux.fromIterable(entries(zip, folder))
                                             .concatMap(entry -> Mono.fromCallable(() -> bytes(zip, entry)), 0);
+                            return Flux.deferContextual(subscriber -> {
+                                OmittedParts.requireNone(subscriber, zip.getName(), parts(zip));
+                                return buffers;
+                            });
                         },
                         SavedState::close)
                 .subscribeOn(RaftSchedulers.blocking());
+    }
+
+    private static List<String> parts(ZipFile zip) {
+        return zip.stream()
+                .map(entry -> PART.matcher(entry.getName()))
+                .filter(Matcher::matches)
+                .map(part -> part.group(1))
+                .toList();
     }
 
     private static Mono<Void> requireKnownVersion(ZipFile zip, String folder) {

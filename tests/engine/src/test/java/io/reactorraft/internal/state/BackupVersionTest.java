@@ -1,6 +1,7 @@
 package io.reactorraft.internal.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.reactorraft.RaftNode;
 import io.reactorraft.RaftNodeBuilder;
@@ -12,6 +13,7 @@ import io.reactorraft.testkit.internal.memory.InMemoryLogStore;
 import io.reactorraft.testkit.internal.memory.InMemoryNetwork;
 import io.reactorraft.testkit.internal.memory.InMemorySnapshotStore;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -20,11 +22,12 @@ import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 import reactor.test.StepVerifier;
 
-/** A release must not found a group from a state whose rules it does not know. */
+/** A release must not found a group from a state whose rules it does not know, or from only a part of a backup. */
 class BackupVersionTest {
     private static final Duration SOON = Duration.ofSeconds(30);
 
@@ -48,9 +51,12 @@ class BackupVersionTest {
     }
 
     private RaftNodeBuilder<String, Long> builder(Journal own, Journal part) {
+        return builder(own).part("visitors", part);
+    }
+
+    private RaftNodeBuilder<String, Long> builder(Journal own) {
         InMemoryDisk disk = new InMemoryDisk();
         return RaftNode.builder("n1", own)
-                .part("visitors", part)
                 .members("n1=a:7000")
                 .dataDir(root.resolve("node-" + ++nodes))
                 .transport(new InMemoryNetwork(Schedulers.parallel(), 1).transport())
@@ -109,5 +115,22 @@ class BackupVersionTest {
         }
 
         StepVerifier.create(found(file, 1, 1)).expectComplete().verify(SOON);
+    }
+
+    @Test
+    void noPartIsLeftEmptyUnlessTheCallerSaysSo() {
+        Path file = backup(release(1, 1), release(1, 1));
+        Flux<ByteBuffer> state = SavedState.read(file);
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> builder(release(1, 1), release(1, 1)).found(Flux.empty()))
+                .withMessageContainingAll("[visitors]", "found(state, ofParts)");
+        assertRefused(builder(release(1, 1)).found(state), "[visitors], which would be lost");
+        assertRefused(builder(release(1, 1), release(1, 1)).found(state, Map.of()), "[visitors], which would be lost");
+
+        RaftNodeBuilder<String, Long> withAnotherPart = builder(release(1, 1)).part("new", release(1, 1));
+        StepVerifier.create(withAnotherPart.found(state, Map.of()))
+                .expectComplete()
+                .verify(SOON);
     }
 }
