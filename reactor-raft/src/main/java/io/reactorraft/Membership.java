@@ -27,7 +27,8 @@ public interface Membership {
     /**
      * Emits this node's view of all members, including itself. The stream is hot and starts with the latest value.
      * Leadership changes are emitted immediately, and other changes about once per election timeout. A slow subscriber
-     * receives only the latest value. Completes when the node terminates, and never fails.
+     * receives only the latest value. Completes when the node terminates, and fails only like
+     * {@link RaftNode#leadership}.
      */
     Flux<List<Peer>> peers();
 

@@ -99,7 +99,7 @@ public interface RaftNode<C, R> {
     /**
      * Emits the present {@link #status}, and then each change apart from the timers. A change of the leadership or of the alarms is emitted
      * as soon as the node notices it, and any other about once per heartbeat interval. A slow subscriber misses the values in between.
-     * Completes with the last status when the node terminates, and never fails.
+     * Completes with the last status when the node terminates, and fails only like {@link #leadership}.
      *
      * <pre>{@code
      * node.statuses().map(RaftStatus::alarms).distinctUntilChanged().subscribe(pager::show);
@@ -195,7 +195,8 @@ public interface RaftNode<C, R> {
     /**
      * Emits this node's view of who is the leader. The stream is hot and starts with the current value. A subscriber
      * with demand receives every change. A subscriber without demand receives the latest value at its next request.
-     * Completes when the node terminates, and never fails.
+     * Completes when the node terminates, and never fails once it has begun. A subscription is refused with
+     * {@link RaftException.Overloaded} only while 65,536 others wait behind a subscriber that blocks.
      *
      * <p>If a subscriber throws, Reactor cancels the subscription and passes the exception to the subscriber's error
      * handler, or logs it if there is none. To stay subscribed, catch exceptions in the subscriber.

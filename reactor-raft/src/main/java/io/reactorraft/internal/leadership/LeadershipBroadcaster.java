@@ -30,9 +30,9 @@ public final class LeadershipBroadcaster {
         this.latest = new Leadership(groupId, 0, Role.FOLLOWER, null);
         this.leaderWork = Sinks.many().replay().latestOrDefault(latest);
         this.sink = Sinks.many().replay().latestOrDefault(latest);
-        this.leaderWorkFlux = leaderWork.asFlux().subscribeOn(signals);
+        this.leaderWorkFlux = signals.streams().subscribeOn(leaderWork.asFlux());
         // subscribeOn comes last, so that requests are served on the signal thread as well.
-        Flux<Leadership> onWorker = sink.asFlux().onBackpressureLatest().subscribeOn(signals);
+        Flux<Leadership> onWorker = signals.streams().subscribeOn(sink.asFlux().onBackpressureLatest());
         this.flux = Flux.defer(() -> signals.ended() ? Flux.just(latest) : onWorker);
     }
 

@@ -22,7 +22,7 @@ public final class Broadcaster<T> {
     public Broadcaster(SerialQueue signals) {
         this.signals = signals;
         // Behind onBackpressureLatest, so that requests are served on the signal thread as well.
-        this.onWorker = sink.asFlux().onBackpressureLatest().subscribeOn(signals);
+        this.onWorker = signals.streams().subscribeOn(sink.asFlux().onBackpressureLatest());
     }
 
     /** Shows the value if it has changed. */

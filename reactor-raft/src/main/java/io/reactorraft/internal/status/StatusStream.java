@@ -61,7 +61,7 @@ public final class StatusStream {
                 .takeUntilOther(closed.onErrorComplete())
                 .concatWithValues(true)
                 .onBackpressureLatest()
-                .transform(due -> signals.ended() ? due : due.publishOn(signals, 1))
+                .transform(due -> signals.ended() ? due : signals.streams().publishOn(due))
                 .map(due -> status.get())
                 .distinctUntilChanged(each -> each, StatusStream::isAlike);
     }

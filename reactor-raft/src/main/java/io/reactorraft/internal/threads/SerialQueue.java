@@ -29,6 +29,7 @@ public final class SerialQueue implements Scheduler {
     private final AtomicInteger pending = new AtomicInteger();
     private final Worker worker;
     private final Consumer<Throwable> thrown;
+    private final WaitingStreams streams = new WaitingStreams(this);
     private volatile boolean ended;
     private volatile @Nullable Thread runner;
     private volatile long done;
@@ -41,6 +42,11 @@ public final class SerialQueue implements Scheduler {
     public SerialQueue(Scheduler scheduler, Consumer<Throwable> thrown) {
         this.worker = scheduler.createWorker();
         this.thrown = thrown;
+    }
+
+    /** For streams that callers may open and cancel without a limit. */
+    public WaitingStreams streams() {
+        return streams;
     }
 
     /** For Reactor's operators. In contrast to Reactor's scheduler around an executor, the queue sees what a task throws. */

@@ -18,7 +18,7 @@ final class Latest<T> {
     private final Flux<T> flux;
 
     Latest(SerialQueue signals) {
-        this.flux = sink.asFlux().onBackpressureLatest().subscribeOn(signals);
+        this.flux = signals.streams().subscribeOn(sink.asFlux().onBackpressureLatest());
     }
 
     void set(T value) {
