@@ -2,13 +2,14 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 
-/** Starts the server's demo, waits until it names a leader, and ends it. */
+/** Starts the server's demo as the README does, waits until it names a leader, and ends it. */
 final class Demo {
     private Demo() {}
 
     /** Arguments: the java command, the server's jar. */
     public static void main(String[] args) throws IOException, InterruptedException {
-        Process demo = new ProcessBuilder(args[0], "-jar", args[1], "demo", "--http-port", "0")
+        Process demo = new ProcessBuilder(
+                        args[0], "--sun-misc-unsafe-memory-access=allow", "-jar", args[1], "demo", "--http-port", "0")
                 .redirectErrorStream(true)
                 .start();
         Thread limit = new Thread(() -> endAfter(demo, 180));
@@ -18,6 +19,9 @@ final class Demo {
         try (BufferedReader lines = demo.inputReader()) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 printed.append(line).append('\n');
+                if (line.startsWith("WARNING:")) {
+                    throw new AssertionError("the JDK warns:\n" + printed);
+                }
                 if (line.startsWith("leader n")) {
                     System.out.println("The demo says: " + line);
                     return;

@@ -69,6 +69,7 @@ class ContainerTest {
             JavaClientVisit.write(JavaClientVisit.secured("127.0.0.1:" + ports.get(0), certs.resolve("client")));
             member.signal("TERM");
             assertThat(member.awaitExit(SOON)).as(member.everything()).isZero();
+            assertThat(member.errLines()).noneMatch(line -> line.startsWith("WARNING:"));
         }
     }
 

@@ -238,6 +238,7 @@ class StartScriptTest {
     private static void stop(ServerProcess member) {
         member.signal("TERM");
         assertThat(member.awaitExit(SOON)).as(member.everything()).isZero();
+        assertThat(member.errLines()).noneMatch(line -> line.startsWith("WARNING:"));
     }
 
     private void awaitArchive() throws IOException {

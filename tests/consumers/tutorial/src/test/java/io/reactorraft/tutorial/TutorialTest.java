@@ -109,6 +109,7 @@ class TutorialTest {
             running.put(instance, laptop.start(release.get(instance - 1)));
         }
         awaitAllAnswers();
+        running.values().forEach(each -> assertThat(each.output()).doesNotContain("WARNING:"));
     }
 
     private void watchWithCurlAndReserveInThe(Window window) throws IOException {
