@@ -220,9 +220,8 @@ final class EntryReader implements AutoCloseable {
     private ExcerptTailer tailer(Path path, int cycle) throws IOException {
         // Suppress Chronicle's warning about missing queue metadata, which the log does not need.
         Jvm.setThreadLocalExceptionHandlers(null, ExceptionHandler.ignoresEverything(), null);
-        queue = SegmentWriter.queue(Directories.parent(path), Files.size(path))
-                .readOnly(true)
-                .build();
+        queue = SegmentWriter.build(
+                SegmentWriter.queue(Directories.parent(path), Files.size(path)).readOnly(true));
         ExcerptTailer documents = queue.createTailer();
         if (!documents.moveToCycle(cycle)) {
             throw new IllegalStateException("it has no documents");

@@ -17,6 +17,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.Objects;
 import java.util.function.LongSupplier;
 import net.openhft.chronicle.bytes.MappedBytes;
+import net.openhft.chronicle.bytes.MappedBytesStore;
 import net.openhft.chronicle.bytes.SyncMode;
 import net.openhft.chronicle.core.io.BackgroundResourceReleaser;
 import net.openhft.chronicle.core.io.IOTools;
@@ -24,6 +25,7 @@ import net.openhft.chronicle.queue.ExcerptAppender;
 import net.openhft.chronicle.queue.RollCycles;
 import net.openhft.chronicle.queue.impl.single.SingleChronicleQueue;
 import net.openhft.chronicle.queue.impl.single.SingleChronicleQueueBuilder;
+import net.openhft.chronicle.queue.impl.table.SingleTableStore;
 import net.openhft.chronicle.wire.DocumentContext;
 import org.jspecify.annotations.Nullable;
 
@@ -99,7 +101,7 @@ final class SegmentWriter implements AutoCloseable {
                 .indexSpacing(INDEX_SPACING)
                 .indexCount(INDEX_COUNT)
                 .timeProvider(() -> this.cycle * SegmentName.CYCLE_MILLIS);
-        this.queue = Mappings.of(directory.resolve(LogDirectory.CHRONICLES_OWN), builder::build);
+        this.queue = Mappings.of(directory.resolve(LogDirectory.CHRONICLES_OWN), () -> build(builder));
         this.appender = Mappings.of(path(firstCycle), queue::createAppender);
         FileRights.restrict(directory.resolve(LogDirectory.CHRONICLES_OWN));
     }
@@ -113,6 +115,19 @@ final class SegmentWriter implements AutoCloseable {
                 .timeoutMS(TIMEOUT_MILLIS);
     }
 
+    /** Chronicle would sync its own metadata at the close, through its native library. Nothing depends on that metadata. */
+    static SingleChronicleQueue build(SingleChronicleQueueBuilder builder) {
+        SingleChronicleQueue queue = builder.build();
+        if (queue.metaStore() instanceof SingleTableStore<?> metadata) {
+            MappedBytes bytes = metadata.bytes();
+            bytes.mappedFile().syncMode(SyncMode.NONE);
+            if (bytes.bytesStore() instanceof MappedBytesStore mapping) {
+                mapping.syncMode(SyncMode.NONE);
+            }
+        }
+        return queue;
+    }
+
     int cycle() {
         return cycle;
     }
@@ -124,6 +139,11 @@ final class SegmentWriter implements AutoCloseable {
     /** Whether a document (a batch of records) of this size fits into the current segment. */
     boolean fits(int bytes) {
         return end + bytes + RESERVE <= size.bytes();
+    }
+
+    /** Returns how much can still be written without another segment. */
+    long freeBytes() {
+        return Math.min(size.bytes() - RESERVE - end, freeSpace.getAsLong() - size.spareBytes());
     }
 
     /** Returns the disk space of the current segment and of the preallocated ones. */

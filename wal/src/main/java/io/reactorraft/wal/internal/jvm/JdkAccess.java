@@ -25,45 +25,24 @@ final class JdkAccess {
     private JdkAccess() {}
 
     static void open(Iterable<String> packages, Module to) {
+        grant("implAddOpens", packages, to);
+    }
+
+    /** Makes only the public classes of the packages accessible, as {@code --add-exports} does. */
+    static void export(Iterable<String> packages, Module to) {
+        grant("implAddExports", packages, to);
+    }
+
+    private static void grant(String method, Iterable<String> packages, Module to) {
         try {
-            MethodHandle open = trusted()
-                    .findVirtual(
-                            Module.class,
-                            "implAddOpens",
-                            MethodType.methodType(void.class, String.class, Module.class));
+            MethodHandle grant = trusted()
+                    .findVirtual(Module.class, method, MethodType.methodType(void.class, String.class, Module.class));
             for (String name : packages) {
-                open.invoke(Object.class.getModule(), name, to);
+                grant.invoke(Object.class.getModule(), name, to);
             }
         } catch (Throwable refused) {
             log.debug("this JDK opens no package at run time", refused);
         }
-    }
-
-    /**
-     * Lets classes on the class path load native libraries, as {@code --enable-native-access=ALL-UNNAMED} does. Chronicle loads one, and
-     * the JDK warns about it. An operator's {@code --illegal-native-access=deny} stays in effect.
-     */
-    static void enableNativeAccess() {
-        try {
-            MethodHandles.Lookup lookup = trusted();
-            if (!isNativeAccessDenied(lookup)) {
-                lookup.findStatic(
-                                Module.class,
-                                "implAddEnableNativeAccessToAllUnnamed",
-                                MethodType.methodType(void.class))
-                        .invoke();
-            }
-        } catch (Throwable refused) {
-            log.debug("this JDK enables no native access at run time", refused);
-        }
-    }
-
-    private static boolean isNativeAccessDenied(MethodHandles.Lookup lookup) throws Throwable {
-        Class<?> bootstrap = Class.forName("jdk.internal.module.ModuleBootstrap");
-        Class<?> mode = Class.forName("jdk.internal.module.ModuleBootstrap$IllegalNativeAccess");
-        Object set = lookup.findStatic(bootstrap, "illegalNativeAccess", MethodType.methodType(mode))
-                .invoke();
-        return set.toString().equals("DENY");
     }
 
     private static MethodHandles.Lookup trusted() throws ReflectiveOperationException {

@@ -34,8 +34,7 @@ public final class JvmFlags {
         disableBackgroundServices();
         Module chronicle = chronicle();
         JdkAccess.open(OPENED, chronicle);
-        JdkAccess.open(EXPORTED, chronicle);
-        JdkAccess.enableNativeAccess();
+        JdkAccess.export(EXPORTED, chronicle);
         Module base = Object.class.getModule();
         refuse(missing(
                 opened -> base.isOpen(opened, chronicle), exported -> base.isExported(exported, chronicle), chronicle));

@@ -8,10 +8,11 @@ import net.openhft.posix.internal.PosixAPIHolder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Defers loading the native library that Chronicle uses for system calls, because it loads more than 300 classes.
+ * Keeps Chronicle from loading its native library. That needs native access, which only whoever starts the JVM should grant, and it loads
+ * more than 300 classes.
  *
  * <p>Chronicle would load it while initialising its {@code Jvm} class, without using it, and the log does not need it for fsync. So it is
- * loaded at the first real call, when Chronicle closes a queue or the application uses its own queue. No call is skipped.
+ * loaded at the first real call, which only an application with a queue of its own makes. No call is skipped.
  */
 final class NativeLibrary {
     private NativeLibrary() {}

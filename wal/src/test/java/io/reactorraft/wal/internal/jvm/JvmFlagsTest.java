@@ -2,6 +2,8 @@ package io.reactorraft.wal.internal.jvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.wal.ChronicleLogStore;
+import io.reactorraft.wal.Logs;
 import io.reactorraft.wal.OpenElsewhere;
 import io.reactorraft.wal.OpenInOwnLoader;
 import io.reactorraft.wal.fixtures.OtherJvm;
@@ -21,11 +23,30 @@ class JvmFlagsTest {
     Path directory;
 
     @Test
-    void aJvmWithoutFlagsOpensALog() throws Exception {
-        OtherJvm.Output output = new OtherJvm().run(OpenElsewhere.class, directory);
-
-        assertThat(output.last()).isEqualTo(OPENED);
+    @Tag("slow")
+    void aJvmWithoutFlagsRunsALogAndGrantsNoMoreThanChronicleNeeds() throws Exception {
+        OtherJvm.Output output = new OtherJvm().run(ShowsAccess.class, directory);
+        assertThat(output.last()).isEqualTo("native access false, opened [java.lang.reflect, sun.nio.ch]");
         assertThat(output.errors()).doesNotContain("restricted method", "--enable-native-access", "Exception");
+    }
+
+    /** Writes several segments, reads from an old one, and closes the log. */
+    public static final class ShowsAccess {
+        private ShowsAccess() {}
+
+        public static void main(String[] directory) {
+            ChronicleLogStore store = Logs.open(Path.of(directory[0]));
+            Logs.append(store, Logs.entries(1, 30, 20_000));
+            store.read(Logs.GROUP, 1, 31, 0).block(Logs.SOON);
+            Logs.close(store);
+            Module own = ShowsAccess.class.getModule();
+            Module base = Object.class.getModule();
+            System.out.println("native access " + own.isNativeAccessEnabled() + ", opened "
+                    + base.getPackages().stream()
+                            .filter(name -> base.isOpen(name, own))
+                            .sorted()
+                            .toList());
+        }
     }
 
     @Test
