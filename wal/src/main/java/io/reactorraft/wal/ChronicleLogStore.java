@@ -134,7 +134,7 @@ public final class ChronicleLogStore implements LogStore {
         }
         SegmentSpace room =
                 isTemporary ? SegmentSpace.temporary(config) : SegmentSpace.durable(config, () -> leftFree.getAsLong());
-        current = new OpenLog(owner, directory, new LogOpening.Sizes(config, budget, room), disk, metrics);
+        current = new OpenLog(owner, directory, new LogOpening.Sizes(config, budget, room), disk, metrics, watch);
         log = current; // set first, because the check reads this log store
         current.begin(check);
         return current.opened(owner, directory);

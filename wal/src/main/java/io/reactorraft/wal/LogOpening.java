@@ -20,6 +20,7 @@ import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -91,7 +92,13 @@ final class LogOpening {
     }
 
     /** The collaborators from which the writer is built. The {@code reader} is notified of the current segments, and prepares new files. */
-    record Wiring(Sizes sizes, GroupLogs groups, SyncTimer timer, Disk disk, LogReader reader) {
+    record Wiring(
+            Sizes sizes,
+            GroupLogs groups,
+            SyncTimer timer,
+            Disk disk,
+            LogReader reader,
+            Predicate<String> keepsForMember) {
 
         WalConfig config() {
             return sizes.config();

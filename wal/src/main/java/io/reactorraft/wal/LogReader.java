@@ -4,6 +4,7 @@ import io.reactorraft.proto.Entry;
 import io.reactorraft.wal.internal.files.StoreThread;
 import io.reactorraft.wal.internal.files.SystemErrors;
 import io.reactorraft.wal.internal.groups.GroupLog;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -28,6 +29,7 @@ final class LogReader implements Executor {
     private final AtomicInteger waiting = new AtomicInteger();
     private final Queue<Runnable> urgent = new ConcurrentLinkedQueue<>();
     private final StoreThread thread;
+    private long seed; // log's thread
 
     /** Creates the reader. Its thread closes {@code last} when it stops. */
     LogReader(String name, int maxQueued, AutoCloseable last) {
@@ -42,6 +44,7 @@ final class LogReader implements Executor {
 
     /** Sets the log's checksum seed. Called on the log's thread before the first read. */
     void begin(long seed) {
+        this.seed = seed;
         execute(() -> entries.seed(seed));
     }
 
@@ -56,7 +59,21 @@ final class LogReader implements Executor {
 
     /** Reads the entries on the reading thread, and emits them there. */
     Mono<List<Entry>> read(GroupLog group, long from, long to, long maxBytes) {
-        return read(() -> entries.read(group, from, to, maxBytes));
+        return read(() -> {
+            try {
+                return entries.read(group, from, to, maxBytes);
+            } catch (IndexOutOfBoundsException _) { // the entries may have been moved out of a deleted segment just now
+                return entries.read(group, from, to, maxBytes);
+            }
+        });
+    }
+
+    /** Reads the entries on the log's thread, which must not wait behind the reads of a thousand groups. */
+    List<Entry> readNow(GroupLog group, long from, long to, long maxBytes) throws IOException {
+        try (EntryReader own = new EntryReader(segments)) {
+            own.seed(seed);
+            return own.read(group, from, to, maxBytes);
+        }
     }
 
     Mono<List<Entry>> read(Callable<List<Entry>> reading) {

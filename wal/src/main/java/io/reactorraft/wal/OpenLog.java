@@ -6,6 +6,7 @@ import io.reactorraft.spi.RaftMetrics;
 import io.reactorraft.wal.internal.files.DirectoryLock;
 import io.reactorraft.wal.internal.files.Disk;
 import io.reactorraft.wal.internal.groups.GroupLogs;
+import io.reactorraft.wal.internal.groups.HolderWatch;
 import io.reactorraft.wal.internal.jvm.JvmFlags;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -38,14 +39,25 @@ final class OpenLog {
     private volatile @Nullable DirectoryLock lock;
     private volatile boolean closing;
 
-    OpenLog(LogStore.Owner owner, Path directory, LogOpening.Sizes sizes, Disk disk, RaftMetrics metrics) {
+    OpenLog(
+            LogStore.Owner owner,
+            Path directory,
+            LogOpening.Sizes sizes,
+            Disk disk,
+            RaftMetrics metrics,
+            HolderWatch watch) {
         WalConfig config = sizes.config();
         this.directory = directory;
         this.owner = owner;
         this.thread = new WalThread("raft-wal-" + owner.nodeId(), config.maxQueuedWrites(), this::open);
         this.reader = new LogReader("raft-wal-read-" + owner.nodeId(), config.maxQueuedReads(), this::unlock);
         this.wiring = new LogOpening.Wiring(
-                sizes, new GroupLogs(config.cacheBytes()), new SyncTimer(metrics, config.slowSync()), disk, reader);
+                sizes,
+                new GroupLogs(config.cacheBytes()),
+                new SyncTimer(metrics, config.slowSync()),
+                disk,
+                reader,
+                watch::isExcused);
         this.released = reader.end();
     }
 

@@ -17,6 +17,8 @@ import java.util.List;
  *     newest quarter. This limits the log regardless of how the load is distributed.
  * </ul>
  *
+ * <p>If a group cannot follow these rules, the log moves its {@link HeldEntries}.
+ *
  * <p>Lists of segments are ordered oldest first, and the last segment is being written. Used only on the log's thread.
  */
 final class Retention {
@@ -32,6 +34,8 @@ final class Retention {
 
     /** The groups have been asked to compact the segments before this segment number. */
     private int cut;
+
+    private boolean exceedsBudget;
 
     Retention(GroupLogs groups, long budgetBytes) {
         this.groups = groups;
@@ -50,6 +54,7 @@ final class Retention {
         List<GroupLog> all = groups.numbered();
         long snapshots = all.stream().mapToLong(GroupLog::snapshotBytes).sum();
         long budget = Math.max(budgetBytes, 2 * snapshots);
+        exceedsBudget = kept(segments, 0) > budget;
         boolean fillsMemory =
                 fillsMemory(waypoints(0), budget, Runtime.getRuntime().maxMemory());
         if (all.size() < 2) {
@@ -76,6 +81,11 @@ final class Retention {
                     kept > budget,
                     fillsMemory));
         }
+    }
+
+    /** Whether the full segments took more than the disk limit at the latest {@link #review}. */
+    boolean exceedsBudget() {
+        return exceedsBudget;
     }
 
     /** Whether the in-memory index exceeds both what the disk limit allows and a quarter of the heap, as a lagging member can cause. */

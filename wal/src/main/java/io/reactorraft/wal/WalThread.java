@@ -176,6 +176,7 @@ final class WalThread {
             work = joins ? queue.poll() : null;
         }
         finish(writer);
+        writer.moveHeldEntries();
         return work == close;
     }
 

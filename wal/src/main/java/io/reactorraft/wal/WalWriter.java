@@ -7,8 +7,8 @@ import io.reactorraft.proto.GroupStart;
 import io.reactorraft.proto.HardState;
 import io.reactorraft.proto.SegmentStart;
 import io.reactorraft.proto.SnapshotMetadata;
-import io.reactorraft.proto.Truncation;
 import io.reactorraft.spi.DiskFullException;
+import io.reactorraft.wal.HeldEntries.Held;
 import io.reactorraft.wal.internal.groups.CacheBudget;
 import io.reactorraft.wal.internal.groups.DeletedGroups;
 import io.reactorraft.wal.internal.groups.EntryIndex;
@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +44,7 @@ final class WalWriter implements AutoCloseable {
     private final BatchEncoder encoder;
     private final List<Segment> segments;
     private final Retention retention;
+    private final HeldEntries held;
     private final CacheBudget caches;
 
     /** The updates to the groups' readable state ({@code GroupView}) that the next {@link #commit} applies, in order. */
@@ -72,6 +74,7 @@ final class WalWriter implements AutoCloseable {
         this.encoder = new BatchEncoder(config.maxDocumentBytes(), new RecordChecksum(owner.getChecksumSeed()));
         this.segments = new ArrayList<>(found.live());
         this.retention = new Retention(groups, wiring.sizes().budget().diskBytes());
+        this.held = new HeldEntries(groups, reader, wiring.keepsForMember());
         this.caches = new CacheBudget(groups, wiring.sizes().budget().cacheBytes(), this::measureCache);
         this.last = found.lastRecord();
         this.durable = found.lastRecord();
@@ -172,11 +175,7 @@ final class WalWriter implements AutoCloseable {
         introduce(group);
         long before = entries.get(0).getIndex() - 1;
         if (before < group.last()) {
-            Truncation truncation = Truncation.newBuilder()
-                    .setAfter(before)
-                    .setTerm(group.term(before))
-                    .build();
-            add(RecordType.TRUNCATE, group.number(), truncation);
+            add(RecordType.TRUNCATE, group.number(), group.truncation(before));
             group.truncate(before);
         }
         for (int done = 0; done < entries.size(); ) {
@@ -288,6 +287,47 @@ final class WalWriter implements AutoCloseable {
     void compact(GroupLog releasing, long upTo) throws IOException {
         releasing.release(upTo);
         removeUnneeded();
+    }
+
+    /** Moves the {@link HeldEntries} if a shared log is over its budget or has filled its disk. Call it only between two batches. */
+    void moveHeldEntries() throws IOException {
+        if (!groups.isShared() || segments.size() < 2 || (!retention.exceedsBudget() && full() == null)) {
+            return;
+        }
+        int most = room.bytes() / 3; // fits into a new segment, whose header takes at most half
+        long free = full() == null ? most : Math.min(most, writer.freeBytes() - SLACK);
+        List<Held> found = held.in(segments.getFirst().cycle(), writer.cycle(), free);
+        int bytes = SLACK + (int) found.stream().mapToLong(Held::bytes).sum();
+        if (found.isEmpty() || !writer.ensureSpace(bytes, most + SLACK)) {
+            return;
+        }
+        if (!writer.fits(bytes)) {
+            roll();
+        }
+        for (Held each : found) {
+            move(each.group(), each.entries());
+        }
+        commitDurably();
+        removeUnneeded();
+    }
+
+    private void move(GroupLog group, List<Entry> entries) throws IOException {
+        long first = entries.getFirst().getIndex();
+        flush(); // so a torn move begins a document, at which recovery can end the segment
+        encode(RecordType.TRUNCATE, RecordLayout.UNFINISHED, group.number(), group.truncation(first - 1));
+        List<LongSupplier> places = new ArrayList<>();
+        for (Entry entry : entries) {
+            makeRoom(entry.getSerializedSize());
+            AtomicLong document = position;
+            int offset = SegmentWriter.HEADER + encoder.size();
+            places.add(() -> EntryIndex.ofRecord(document.get(), offset));
+            encode(
+                    RecordType.ENTRY,
+                    entry.getIndex() < group.last() ? RecordLayout.UNFINISHED : 0,
+                    group.number(),
+                    entry);
+        }
+        unshown.add(() -> group.view().move(first, places));
     }
 
     private void removeUnneeded() throws IOException {

@@ -49,6 +49,9 @@
  * continue meanwhile, unless they need a segment that is not prepared yet. Leftover {@code .old} files are deleted at startup, including
  * those that release 0.2 kept for reuse.
  *
+ * <p><b>Moving entries.</b> If a few entries keep a shared log above its budget, the log writes them again at its end. See
+ * {@code HeldEntries}.
+ *
  * <p><b>Deleting a group.</b> A single record makes the deletion effective, so after a crash the group is either intact
  * or deleted.
  *
@@ -87,6 +90,9 @@
  * {@code wal.mark}. Only then does it delete obsolete files.
  *
  * <h2>Platforms</h2>
+ *
+ * <p>The log opens {@code java.lang.reflect} and {@code sun.nio.ch}, and exports {@code jdk.internal.ref}, to Chronicle's
+ * module. It needs no native access.
  *
  * <p>The JVM option {@code --sun-misc-unsafe-memory-access=allow} suppresses the warning that Chronicle Queue uses
  * {@code sun.misc.Unsafe}. A {@code jlink} image must include the {@code jdk.unsupported} module. Chronicle's warnings
@@ -153,6 +159,9 @@
  * <li>Bit 0: the document ends with this record.
  * <li>Bit 1: only in a SNAPSHOT_MARK: the log did not contain the snapshot's last entry. The group's log is now empty,
  *     and continues after the snapshot's index.
+ * <li>Bit 2: the record belongs to a <i>move</i>, and is not its last one. A move is a TRUNCATE and the same entries
+ *     again, within one segment. If the log ends inside a move, it ends before that move. A reader that ignores this
+ *     bit reads a complete move correctly.
  * <li>Bits 4..7: how many records directly before this one were not known to be durable when it was written; 15 means
  *     15 or more.
  * </ul>

@@ -109,7 +109,7 @@ class DeletedGroupsOnDiskTest {
     void aDeletionIsTheWayOutOfAFullDisk() throws IOException {
         FickleDisk disk = new FickleDisk();
         store = Logs.open(directory, Logs.SMALL, disk);
-        Logs.append(store, RETIRED, Logs.entries(1, 1, 10));
+        Logs.append(store, RETIRED, Logs.entries(1, 5, 20_000)); // too large to move
         writeAndCompact(1, 40);
         disk.fill();
         assertThatThrownBy(() -> writeAndCompact(41, 100)).isInstanceOf(DiskFullException.class);

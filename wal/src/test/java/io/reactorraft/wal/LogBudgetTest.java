@@ -34,6 +34,7 @@ class LogBudgetTest {
     private static final int SEGMENT = CONFIG.segmentBytes();
     private static final int ENTRY = 20_000;
     private static final int ENTRIES_A_SEGMENT = SEGMENT / ENTRY;
+    private static final int TOO_MANY_TO_MOVE = ENTRIES_A_SEGMENT / 2;
 
     @TempDir
     Path directory;
@@ -112,8 +113,7 @@ class LogBudgetTest {
     @Test
     void aGroupThatCannotLetGoCostsTheOthersNoFurtherSnapshots() {
         open(CONFIG);
-        write(List.of("retired"), 1, 10);
-
+        write(List.of("retired"), TOO_MANY_TO_MOVE, ENTRY);
         for (int round = 0; round < 30; round++) {
             write(List.of(Logs.GROUP), ENTRIES_A_SEGMENT, ENTRY);
             obey(List.of(Logs.GROUP));
@@ -245,7 +245,7 @@ class LogBudgetTest {
         open(CONFIG);
         store.attach(Logs.GROUP);
         store.attach("halted");
-        write(List.of("halted"), 1, 10);
+        write(List.of("halted"), TOO_MANY_TO_MOVE, ENTRY);
         write(List.of(Logs.GROUP), 18 * ENTRIES_A_SEGMENT, ENTRY);
         obey(List.of(Logs.GROUP));
 
@@ -259,7 +259,7 @@ class LogBudgetTest {
         store.attach(Logs.GROUP);
         store.attach("quiet");
         Disposable kept = store.keepForMember("quiet");
-        write(List.of("quiet"), 1, 10);
+        write(List.of("quiet"), TOO_MANY_TO_MOVE, ENTRY);
         write(List.of(Logs.GROUP), 18 * ENTRIES_A_SEGMENT, ENTRY);
         obey(List.of(Logs.GROUP));
 

@@ -94,8 +94,8 @@
  * counts as full, which its groups survive. A store without space would fail instead.
  *
  * <p>A member that waits for its snapshot may have an entry that it does not know to be committed. It can neither apply
- * nor discard that entry. Until the snapshot is installed, a shared log then keeps everything that the other groups
- * write after the entry.
+ * nor discard that entry. A shared log moves such entries to its end, so that it need not keep
+ * everything that the other groups write after them.
  *
  * <p>A group receives one snapshot at a time. A new transfer aborts the earlier one only once that has stood still for
  * an election timeout. Otherwise a former leader that resumes after a pause would displace the current leader's

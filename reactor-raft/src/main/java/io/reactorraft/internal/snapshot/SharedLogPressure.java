@@ -21,21 +21,33 @@ final class SharedLogPressure {
     private final LogStore log;
     private final String groupId;
     private volatile boolean wasHeld;
+    private volatile long compactedIndex;
 
     SharedLogPressure(LogStore log, String groupId) {
         this.log = log;
         this.groupId = groupId;
     }
 
-    /** Whether the log is near its budget, and a snapshot at this index would let go of all that the log asks for. */
+    /**
+     * Whether the log is near its budget, and a snapshot at this index would let go of all that the log asks for. A group that is stuck
+     * before entries that it does not know to be committed lets go of what it can, so that the log has to move only those entries.
+     */
     boolean wantsSnapshot(long appliedIndex) {
         long due = log.indexToCompact(groupId);
-        return due > 0 && due <= appliedIndex;
+        return due > 0 && (due <= appliedIndex || isStuckBefore(due, appliedIndex));
+    }
+
+    private boolean isStuckBefore(long due, long appliedIndex) {
+        return appliedIndex > compactedIndex
+                && due <= log.view(groupId).lastIndex()
+                && appliedIndex >= log.hardState(groupId).getCommit();
     }
 
     /** Up to where to compact after a snapshot. The budget comes before {@code keepEntries} and the older snapshot. */
     long compactTo(long ownChoice, long snapshotIndex) {
-        return Math.max(ownChoice, Math.min(log.indexToCompact(groupId), snapshotIndex));
+        long upTo = Math.max(ownChoice, Math.min(log.indexToCompact(groupId), snapshotIndex));
+        compactedIndex = upTo;
+        return upTo;
     }
 
     /** The given alarms, and that of a log which is held. */
@@ -66,7 +78,8 @@ final class SharedLogPressure {
         }
         return new Alarm(
                 Alarm.Kind.LOG_HELD,
-                "shares a log that cannot shrink, and that grows until the disk is full. " + String.join(". ", causes));
+                "shares a log that cannot shrink, and that may grow until the disk is full. "
+                        + String.join(". ", causes));
     }
 
     private static String names(List<LogStore.Holder> holders, boolean hasNode) {

@@ -27,6 +27,7 @@
  * <li>At three quarters of the disk budget, all groups release their entries except those in the newest quarter. This
  *     overrides {@code snapshotPause}, {@code keepEntries}, and the retention of entries for the previous snapshot. If
  *     the disk is full, the groups release all completed segments.
+ * <li>A group that is stuck before uncommitted entries releases the applied ones, and the log moves the rest.
  * <li>{@code LOG_HELD} is raised when a group without a running node has prevented the deletion of a segment for a
  *     minute, or for 10 s if the log has grown by four segments in that time. The alarm also reports a running group
  *     that has retained more than the disk budget for a minute.

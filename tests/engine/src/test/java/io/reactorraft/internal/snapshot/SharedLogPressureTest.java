@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.Alarm;
 import io.reactorraft.MemoryLog;
+import io.reactorraft.Told;
 import io.reactorraft.VirtualCluster;
 import io.reactorraft.spi.LogStore.Holder;
 import java.time.Duration;
@@ -45,6 +46,26 @@ class SharedLogPressureTest {
         cluster.pass(Duration.ofMinutes(1));
 
         assertThat(cluster.snapshots("n1").saved()).isZero();
+    }
+
+    @Test
+    void aNodeThatIsStuckBeforeUncommittedEntriesLetsGoOfTheOthersOnce() {
+        VirtualCluster three = new VirtualCluster(79, 3).started();
+        three.pass(SOON);
+        String leader = three.leader();
+        write(three, leader, 0, 3);
+        MemoryLog stuck = three.log(leader);
+        long applied = stuck.lastIndex();
+        three.network.isolate(leader);
+        Told.of(three.node(leader).propose("uncommitted"));
+        three.pass(SOON);
+        assertThat(stuck.lastIndex()).isGreaterThan(applied);
+
+        stuck.asksToCompact(stuck.lastIndex());
+        three.pass(Duration.ofMinutes(1));
+
+        assertThat(stuck.firstIndex()).isEqualTo(applied + 1);
+        assertThat(three.snapshots(leader).saved()).isEqualTo(1);
     }
 
     @Test

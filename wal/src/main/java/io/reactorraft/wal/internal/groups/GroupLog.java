@@ -73,6 +73,11 @@ public final class GroupLog {
         return Math.min(released, mark.getIndex());
     }
 
+    /** Returns the index of the first entry that is still needed, if there is one. */
+    public long firstNeeded() {
+        return Math.max(releasable(), terms.base()) + 1;
+    }
+
     /** The oldest segment with a durable entry that is still needed; {@link Integer#MAX_VALUE} if there is none. */
     public int neededCycle() {
         return view.cycleAfter(releasable());
@@ -189,6 +194,11 @@ public final class GroupLog {
         if (entry.getType() != EntryType.ENTRY_NORMAL) {
             configuration = entry.getIndex();
         }
+    }
+
+    /** Returns the record that removes the entries after this index. */
+    public Truncation truncation(long after) {
+        return Truncation.newBuilder().setAfter(after).setTerm(term(after)).build();
     }
 
     public void truncate(long after) {

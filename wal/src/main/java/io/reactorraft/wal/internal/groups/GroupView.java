@@ -5,6 +5,7 @@ import io.reactorraft.proto.Entry;
 import io.reactorraft.proto.HardState;
 import io.reactorraft.proto.SnapshotMetadata;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,6 +77,14 @@ public final class GroupView implements LogView {
         for (Entry entry : entries) {
             add(entry.getIndex(), entry.getTerm(), position);
             cache.append(entry);
+        }
+    }
+
+    /** Gives the entries from {@code first} to the end of the log new {@link EntryIndex} positions, in one step. */
+    public synchronized void move(long first, List<LongSupplier> positions) {
+        index.truncate(first - 1);
+        for (int i = 0; i < positions.size(); i++) {
+            index.append(first + i, positions.get(i).getAsLong());
         }
     }
 

@@ -71,6 +71,10 @@ public final class HolderWatch {
         };
     }
 
+    public boolean isExcused(String groupId) {
+        return excused.containsKey(groupId);
+    }
+
     public boolean hasNode(String groupId) {
         return nodes.containsKey(groupId);
     }
@@ -95,7 +99,7 @@ public final class HolderWatch {
         for (GroupLog group : groups) {
             Holding holding = group.holding();
             boolean hasNode = hasNode(group.groupId());
-            if (hasNode && (!holding.exceedsBudget() || excused.containsKey(group.groupId()))) {
+            if (hasNode && (!holding.exceedsBudget() || isExcused(group.groupId()))) {
                 continue;
             }
             Since since = suspects.get(group.groupId());
