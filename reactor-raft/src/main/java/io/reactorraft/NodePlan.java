@@ -5,6 +5,7 @@ import static io.reactorraft.BuilderChecks.refuse;
 import static io.reactorraft.BuilderChecks.requireName;
 import static io.reactorraft.BuilderChecks.theOne;
 
+import io.reactorraft.SavedState.OmittedParts;
 import io.reactorraft.internal.bootstrap.BootstrapFromBackup;
 import io.reactorraft.internal.context.AddressValidation;
 import io.reactorraft.internal.context.NodeServices;

@@ -7,7 +7,7 @@ import io.reactorraft.spi.StartRefusedException.Kind;
 import io.reactorraft.wal.ChronicleLogStore;
 import io.reactorraft.wal.Logs;
 import io.reactorraft.wal.OpenElsewhere;
-import io.reactorraft.wal.OpenInOwnLoader;
+import io.reactorraft.wal.fixtures.OpenInOwnLoader;
 import io.reactorraft.wal.fixtures.OtherJvm;
 import java.io.IOException;
 import java.net.URLClassLoader;

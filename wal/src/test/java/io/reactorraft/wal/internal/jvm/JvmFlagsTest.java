@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.reactorraft.wal.ChronicleLogStore;
 import io.reactorraft.wal.Logs;
 import io.reactorraft.wal.OpenElsewhere;
-import io.reactorraft.wal.OpenInOwnLoader;
+import io.reactorraft.wal.fixtures.OpenInOwnLoader;
 import io.reactorraft.wal.fixtures.OtherJvm;
 import java.nio.file.Files;
 import java.nio.file.Path;
