@@ -33,8 +33,8 @@ record ListRoutes(RequestGate gate) {
         SessionLists lists = gate.pass().sessions().lists();
         Query query = query(exchange);
         long after = Objects.requireNonNullElse(query.number("after", 0), 0L);
-        Mono<Page<ListedSession>> page = lists.sessions(
-                exchange.permit()::seesSession, query.one("prefix", ""), after, limit(query), consistency(query));
+        Mono<Page<ListedSession>> page =
+                lists.sessions(exchange.permit()::seesSession, filter(query), after, limit(query), consistency(query));
         return answer(exchange, page, "sessions", ListRoutes::describe);
     }
 
@@ -64,7 +64,12 @@ record ListRoutes(RequestGate gate) {
         Query query = query(exchange);
         String prefix = query.one("prefix", "");
         Mono<Page<HeldName>> page = lists.names(
-                        exchange.permit()::sees, kind, prefix, query.one("after", ""), limit(query), consistency(query))
+                        exchange.permit()::sees,
+                        kind,
+                        filter(query),
+                        query.one("after", ""),
+                        limit(query),
+                        consistency(query))
                 .doOnNext(found -> {
                     if (found.total() == 0 && prefix.startsWith("/")) { // old data may hold such a name
                         throw Problem.invalid("prefix", "a name must not " + PathRule.faultOfBeginning(prefix));
@@ -80,8 +85,8 @@ record ListRoutes(RequestGate gate) {
                 .put("session", held.owner().session())
                 .put("request", held.owner().request())
                 .put("waitingCount", held.waitingCount());
-        if (held.freed()) {
-            item.put("freed", true);
+        if (held.endsWithin() != null) {
+            item.put("freed", true).put("endsWithin", Durations.text(held.endsWithin()));
         }
     }
 
@@ -89,16 +94,16 @@ record ListRoutes(RequestGate gate) {
         SessionLists lists = gate.pass().sessions().lists();
         Query query = query(exchange);
         Mono<Page<StoredJob>> page = lists.jobs(
-                exchange.permit()::sees,
-                query.one("prefix", ""),
-                query.one("after", ""),
-                limit(query),
-                consistency(query));
+                exchange.permit()::sees, filter(query), query.one("after", ""), limit(query), consistency(query));
         return answer(exchange, page, "jobs", JobRoutes::describe);
     }
 
     private static Query query(Exchange exchange) {
-        return exchange.parameters("prefix", "after", "limit", "consistency");
+        return exchange.parameters("prefix", "search", "after", "limit", "consistency");
+    }
+
+    private static SessionLists.Filter filter(Query query) {
+        return new SessionLists.Filter(query.one("prefix", ""), query.one("search", ""));
     }
 
     private static int limit(Query query) {

@@ -1,7 +1,9 @@
 package io.reactorraft.server.http;
 
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.reactorraft.Alarm;
 import io.reactorraft.Leadership;
+import io.reactorraft.RaftStatus;
 import io.reactorraft.server.access.Caller;
 import io.reactorraft.server.access.Rights;
 import io.reactorraft.server.api.Documents;
@@ -13,6 +15,7 @@ import io.reactorraft.server.api.Replica;
 import io.reactorraft.server.api.RequestGate;
 import io.reactorraft.server.http.Route.Trait;
 import io.reactorraft.server.text.EnumNames;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import reactor.core.publisher.Flux;
@@ -43,14 +46,28 @@ final class NodeRoutes {
 
     private static Mono<Answer> status(RequestGate gate, String version, Exchange exchange) {
         Replica replica = exchange.pass(gate);
-        return Mono.just(
-                Answer.json(Documents.status(replica, version, exchange.permit().seesEverything())));
+        ObjectNode body = Documents.status(replica, version, exchange.permit().seesEverything());
+        return Mono.just(Answer.json(isLoading(gate, replica) ? body.put("loading", true) : body));
+    }
+
+    /** A member that has started applies its log again. Until then, it may not even know that it belongs to a cluster. */
+    private static boolean isLoading(RequestGate gate, Replica replica) {
+        RaftStatus status = replica.node().status();
+        return !gate.hasCaughtUp()
+                && status.appliedIndex() < status.commitIndex()
+                && !replica.raises(Alarm.Kind.APPLIER_HALTED)
+                && !replica.raises(Alarm.Kind.OUTCOME_DIFFERS);
     }
 
     private static Mono<Answer> access(Exchange exchange) {
         exchange.refuseParameters();
         Caller caller = exchange.permit().caller();
-        ObjectNode body = Json.object().put("name", caller.name()).put("role", EnumNames.of(caller.role()));
+        // The name of an unnamed token passes to another token when lines move. The id is text, as JavaScript would
+        // round the number.
+        ObjectNode body = Json.object()
+                .put("id", HexFormat.of().toHexDigits(caller.id()))
+                .put("name", caller.name())
+                .put("role", EnumNames.of(caller.role()));
         ArrayNode prefixes = body.putArray("prefixes");
         for (Rights.Grant grant : caller.rights().grants()) {
             prefixes.addObject().put("prefix", grant.prefix()).put("role", EnumNames.of(grant.role()));

@@ -97,7 +97,7 @@ public final class HttpFixture implements AutoCloseable {
     }
 
     /** The same, while the node still gets what the group has. */
-    HttpFixture behind() {
+    public HttpFixture behind() {
         Replica replica = new Replica(node, store, watches, sessions, "test");
         metrics.show(replica);
         gate.open(replica);

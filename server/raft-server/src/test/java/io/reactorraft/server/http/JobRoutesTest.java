@@ -78,6 +78,8 @@ class JobRoutesTest {
         assertThat(get("orders", "/v1/jobs?after=orders/a").findValuesAsString("id"))
                 .containsExactly("orders/b");
         assertThat(get("orders", "/v1/jobs?prefix=billing/").path("jobs")).isEmpty();
+        assertThat(get("orders", "/v1/jobs?search=/B").findValuesAsString("id")).containsExactly("orders/b");
+        assertThat(get("orders", "/v1/jobs?search=secret").path("jobs")).isEmpty();
         assertThat(get("deployer", "/v1/jobs").path("jobs")).hasSize(3);
     }
 
@@ -115,7 +117,11 @@ class JobRoutesTest {
         assertThat(get("billing", "/v1/locks").findValues("freed")).isEmpty();
 
         assertThat(post("root", "/v1/free", held).status()).isEqualTo(200);
-        assertThat(get("billing", "/v1/locks").findValuesAsString("freed")).containsExactly("true");
+        assertThat(get("billing", "/v1/locks").findValuesAsString("freed"))
+                .as("all locks of the session")
+                .containsExactly("true", "true");
+        assertThat(get("billing", "/v1/leaderships").findValuesAsString("endsWithin"))
+                .containsExactly("600s", "600s");
         teams.http.put(heartbeat, "", "Authorization", "Bearer billing").isProblem(410, "session-ended", "no");
         assertThat(teams.auditLog()).anyMatch(line -> line.startsWith("Freeing the lock 'billing/known' by Ada"));
     }

@@ -3,6 +3,7 @@ package io.reactorraft.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
@@ -74,6 +75,23 @@ class ListRoutesTest {
                         + ",\"request\":4,\"waitingCount\":0}],\"total\":1,\"more\":false}");
         assertThat(http.get("/v1/locks?limit=1001").status()).isEqualTo(400);
         assertThat(http.get("/v1/sessions?after=x").status()).isEqualTo(400);
+    }
+
+    @Test
+    void aSearchFindsAPartOfANameAHolderOrASession() {
+        long billing = open("Billing-1");
+        take("locks/jobs/Report", billing, 1);
+        take("locks/jobs/stock", open("web-1"), 1);
+
+        for (String search : List.of("rePort", "ling", Long.toString(billing))) {
+            assertThat(http.get("/v1/locks?search=" + search).json().findValuesAsString("name"))
+                    .as(search)
+                    .containsExactly("jobs/Report");
+        }
+        assertThat(http.get("/v1/sessions?search=" + billing).json().findValuesAsString("client"))
+                .containsExactly("Billing-1");
+        assertThat(http.get("/v1/sessions?search=-1&prefix=web").json().findValuesAsString("client"))
+                .containsExactly("web-1");
     }
 
     @Test

@@ -28,6 +28,10 @@ public final class ScheduledJob {
     private final long session;
 
     public ScheduledJob(HttpFixture http, String id) {
+        this(http, id, "cron 0 0 3 * * *");
+    }
+
+    public ScheduledJob(HttpFixture http, String id, String schedule) {
         this.sessions = http.sessions;
         this.id = id;
         this.session = requireNonNull(
@@ -36,7 +40,7 @@ public final class ScheduledJob {
         long next = NEXT.toEpochMilli();
         send(command()
                 .setDefine(JobDefine.newBuilder()
-                        .setSchedule("cron 0 0 3 * * *")
+                        .setSchedule(schedule)
                         .setSince(next)
                         .setNext(next)));
         send(command().setLook(JobLook.newBuilder().setOwns(true)));

@@ -9,18 +9,18 @@ import io.reactorraft.coordination.internal.serving.ClientSessions.Owner;
 import io.reactorraft.coordination.internal.state.CoordinationState;
 import io.reactorraft.coordination.internal.state.LockTable;
 import io.reactorraft.coordination.internal.state.OwnerSession;
-import io.reactorraft.coordination.internal.state.Queries;
 import io.reactorraft.coordination.proto.Kind;
-import io.reactorraft.coordination.proto.Query;
 import io.reactorraft.coordination.proto.StoredJob;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
@@ -36,19 +36,18 @@ public final class SessionLists {
     }
 
     /**
-     * The visible sessions above the number {@code after} whose client's name begins with the prefix, oldest first.
+     * The visible sessions above the number {@code after} that the filter finds by their client's name or their number, oldest first.
      *
      * @param visible is given the client's name and the caller of each session
      */
     public Mono<Page<ListedSession>> sessions(
-            BiPredicate<String, Long> visible, String prefix, long after, int limit, Consistency consistency) {
+            BiPredicate<String, Long> visible, Filter filter, long after, int limit, Consistency consistency) {
         return group.read(consistency, state -> {
             List<OwnerSession> all = state.sessions().values().stream()
                     .filter(session -> visible.test(session.instance(), session.caller()))
                     .toList();
             Stream<ListedSession> sessions = all.stream()
-                    .filter(session ->
-                            session.id() > after && session.instance().startsWith(prefix))
+                    .filter(session -> session.id() > after && filter.finds(session.instance(), session.id()))
                     .map(session -> new ListedSession(
                             session.id(),
                             session.instance(),
@@ -58,11 +57,11 @@ public final class SessionLists {
         });
     }
 
-    /** The visible held names behind the name {@code after} that begin with the prefix, in their order. */
+    /** The visible held names behind the name {@code after} that the filter finds by their name, holder or session, in their order. */
     public Mono<Page<HeldName>> names(
             Predicate<String> visible,
             ClientSessions.Kind kind,
-            String prefix,
+            Filter filter,
             String after,
             int limit,
             Consistency consistency) {
@@ -72,25 +71,33 @@ public final class SessionLists {
                             .filter(held -> visible.test(held.getKey()))
                             .toList();
             Stream<HeldName> names = all.stream()
-                    .filter(held ->
-                            held.getKey().startsWith(prefix) && held.getKey().compareTo(after) > 0)
-                    .map(held -> new HeldName(
-                            held.getKey(),
-                            GroupSessions.owner(state, held.getValue().owner()),
-                            held.getValue().fence(),
-                            held.getValue().waiting().size(),
-                            isFreed(state, held.getValue().fence())));
+                    .filter(held -> held.getKey().compareTo(after) > 0)
+                    .map(held -> heldName(state, held.getKey(), held.getValue()))
+                    .filter(held -> filter.finds(
+                            held.name(), held.owner().client(), held.owner().session()));
             return page(names, all.size(), limit);
         });
     }
 
-    private static boolean isFreed(CoordinationState state, long fence) {
-        return Queries.answer(state, Query.newBuilder().setFreed(fence).build()).getFreed();
+    private static HeldName heldName(CoordinationState state, String name, LockTable.Holding held) {
+        OwnerSession session = state.sessions().get(held.owner().session());
+        Duration endsWithin = session == null || state.owners().lives(session.id())
+                ? null
+                : Duration.ofSeconds(Math.ceilDiv(Math.max(0, session.millis() - session.silentMillis()), 1_000));
+        return new HeldName(
+                name,
+                GroupSessions.owner(state, held.owner()),
+                held.fence(),
+                held.waiting().size(),
+                endsWithin);
     }
 
-    /** The visible jobs behind the id {@code after} that begin with the prefix, in their order. An owner without a session is left out. */
+    /**
+     * The visible jobs behind the id {@code after} that the filter finds by their id or owner, in their order. An owner without a session is
+     * left out.
+     */
     public Mono<Page<StoredJob>> jobs(
-            Predicate<String> visible, String prefix, String after, int limit, Consistency consistency) {
+            Predicate<String> visible, Filter filter, String after, int limit, Consistency consistency) {
         return group.read(consistency, state -> {
             Set<String> running = state.sessions().values().stream()
                     .map(OwnerSession::instance)
@@ -99,10 +106,11 @@ public final class SessionLists {
                     .filter(job -> visible.test(job.getId()))
                     .toList();
             Stream<StoredJob> jobs = all.stream()
-                    .filter(job -> job.getId().startsWith(prefix) && job.getId().compareTo(after) > 0)
+                    .filter(job -> job.getId().compareTo(after) > 0)
                     .map(job -> running.contains(job.getOwner())
                             ? job
-                            : job.toBuilder().clearOwner().build());
+                            : job.toBuilder().clearOwner().build())
+                    .filter(job -> filter.finds(job.getId(), job.getOwner()));
             return page(jobs, all.size(), limit);
         });
     }
@@ -141,6 +149,27 @@ public final class SessionLists {
     }
 
     /**
+     * Narrows a list.
+     *
+     * @param prefix what the name of an item begins with
+     * @param search what its name or one of its details contains, in any case of letters
+     */
+    public record Filter(String prefix, String search) {
+        public Filter {
+            search = search.toLowerCase(Locale.ROOT);
+        }
+
+        private boolean finds(String name, Object... details) {
+            return name.startsWith(prefix)
+                    && (search.isEmpty() || isIn(name) || Stream.of(details).anyMatch(this::isIn));
+        }
+
+        private boolean isIn(Object text) {
+            return text.toString().toLowerCase(Locale.ROOT).contains(search);
+        }
+    }
+
+    /**
      * A part of a list.
      *
      * @param total how many are visible under all prefixes
@@ -159,9 +188,15 @@ public final class SessionLists {
     /**
      * A lock or a leadership, with its holder and the number of requests that wait.
      *
-     * @param freed whether this replica has seen an operator free the lock, which stays held until the holder's session ends
+     * @param endsWithin null unless an operator has freed one of the session's locks. Then the name stays held until the session ends, and
+     *     this is the session's time without the silence that the log has noted
      */
-    public record HeldName(String name, Owner owner, long fence, int waitingCount, boolean freed) {}
+    public record HeldName(
+            String name,
+            Owner owner,
+            long fence,
+            int waitingCount,
+            @Nullable Duration endsWithin) {}
 
     /**
      * The numbers of sessions and requests that count against the group's limits.
