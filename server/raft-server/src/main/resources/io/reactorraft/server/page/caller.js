@@ -43,9 +43,9 @@ export function isAskedForToken() {
   return !byId('access').hidden;
 }
 
-// Null while the caller is not known.
-export function name() {
-  return access?.name ?? null;
+// Null while the caller is not known. Behind a load balancer, a member of release 0.8 may answer, which tells only the name.
+export function id() {
+  return access?.id ?? access?.name ?? null;
 }
 
 export function grants() {
@@ -95,6 +95,13 @@ byId('access').addEventListener('submit', submitted => {
 });
 
 byId('sign-out').addEventListener('click', () => {
-  history.replaceState(null, '', location.pathname + location.search); // the address names a folder of the former caller
+  history.replaceState(null, '', location.pathname + location.search); // the caller is done, so the address need not return
   signOut('');
+});
+
+// A browser may keep a page that was left in its memory, and show it to whoever presses Back.
+addEventListener('pageshow', shown => {
+  if (shown.persisted && token !== null) {
+    signOut('');
+  }
 });

@@ -1,4 +1,4 @@
-// Keeps an unsaved edit through a reload or a new sign-in, for a caller of the same name. A draft only ever returns to the editor, so
+// Keeps an unsaved edit through a reload or a new sign-in, for the same caller. A draft only ever returns to the editor, so
 // nothing is written without another Save. A value may be a password, so the tab's storage holds the draft only while the page is away.
 
 import { byId } from './text.js';
@@ -29,8 +29,8 @@ export function keep(draft) {
 }
 
 // Another caller's draft is dropped.
-export function take(callerName) {
-  const draft = kept?.caller === callerName ? kept : null;
+export function take(callerId) {
+  const draft = kept?.caller === callerId ? kept : null;
   keep(null);
   return draft;
 }

@@ -14,6 +14,7 @@ import { byId, isolated, say, size, whole } from './text.js';
 import { editable, encoded, excerpt } from './values.js';
 
 const UNANSWERED = 'Your last change got no answer, and may still take effect.';
+const ASK_FOR_LIFETIME = 'The key had a lifetime. How long should it stay now?';
 
 const dialog = byId('editor');
 
@@ -21,8 +22,10 @@ const dialog = byId('editor');
 //   key: null for a new key. revision: of the stored value, 0 if there is none. lineEnd: what its lines end with.
 //   name, text: what the fields have if nobody has typed; a text of null equals nothing that can be typed.
 //   fixedBytes: a value that cannot be edited, and is sent back as it is when its lifetime changes.
+//   lostLifetime: the key had a lifetime when it was opened, and has none now. Save must not quietly make it permanent.
 //   changes.unanswered: how many changes of this revision may still take effect. A draft shares that object.
 let shown = null;
+let tellChanged = null;
 
 function isBusy() {
   return byId('fields').disabled;
@@ -84,14 +87,14 @@ function empty() {
   byId('key').value = '';
   showText(null);
   showStored('');
-  lifetimes.offer(false);
+  lifetimes.offer({});
   tell('');
 }
 
 function begin(key, text) {
   empty();
-  const nothingStored = { revision: 0, lineEnd: '\n', hasLifetime: false, fixedBytes: null };
-  shown = { caller: caller.name(), key, name: '', text, ...nothingStored, changes: { unanswered: 0 } };
+  const nothingStored = { revision: 0, lineEnd: '\n', hasLifetime: false, lostLifetime: false, fixedBytes: null };
+  shown = { caller: caller.id(), key, name: '', text, ...nothingStored, changes: { unanswered: 0 } };
   byId('editor-title').append(key === null ? 'New key' : isolated(key));
   byId('key-field').hidden = key !== null;
   showText(text);
@@ -117,11 +120,13 @@ function close() {
 // Shows what store.read has found.
 function showValue(stored) {
   const content = stored && editable(stored.bytes);
+  const hasLifetime = stored?.ends.length > 0;
   Object.assign(shown, {
     revision: stored?.revision ?? 0,
     text: content?.text ?? null,
     lineEnd: content?.lineEnd ?? shown.lineEnd,
-    hasLifetime: stored?.ends.length > 0,
+    hasLifetime,
+    lostLifetime: !hasLifetime && (shown.hasLifetime || shown.lostLifetime),
     fixedBytes: stored && !content ? stored.bytes : null,
   });
   byId('about-value').replaceChildren(...(stored === null ? [] : [
@@ -132,7 +137,7 @@ function showValue(stored) {
   ]));
   showText(shown.text);
   showStored(...(shown.fixedBytes ? excerpt(shown.fixedBytes) : ['']));
-  lifetimes.offer(shown.hasLifetime);
+  lifetimes.offer(shown);
   offerChanges();
 }
 
@@ -191,7 +196,12 @@ function rebase(stored) {
   return `Somebody else changed this key meanwhile. ${keepsText ? 'Your text is kept, and is not saved.' : 'This is its value now.'}`;
 }
 
-async function compare(consistency) {
+function lacksLifetime() {
+  return shown.lostLifetime && lifetimes.edit() === null && !byId('save').hidden;
+}
+
+// refusal: says what a refused change has not done, and is empty if there was no such change.
+async function compare(consistency, refusal = '') {
   const mine = shown;
   tell('Reading what is stored now…', true);
   try {
@@ -199,23 +209,26 @@ async function compare(consistency) {
     if (shown === mine) {
       const { revision, changes } = mine;
       const note = rebase(stored);
-      tell(note + (mine.revision === revision ? '' : perhapsOwn(changes)));
+      const own = mine.revision === revision ? '' : perhapsOwn(changes);
+      tell(`${refusal} ${note}${own} ${lacksLifetime() ? ASK_FOR_LIFETIME : ''}`.trim());
     }
   } catch (failure) {
     if (shown === mine) {
-      tell(`${notSaved()} The key cannot be read now. ${failure.message}`);
+      tell(`${refusal || notSaved()} The key cannot be read now. ${failure.message}`);
     }
   }
 }
 
 async function change(key, request) {
   const mine = shown;
-  tell(request.method === 'PUT' ? 'Saving…' : 'Deleting…', true);
+  const isDelete = request.method === 'DELETE';
+  tell(isDelete ? 'Deleting…' : 'Saving…', true);
   mine.changes.unanswered++;
   try {
     await store.change(key, mine.revision, request);
     if (shown === mine) {
       close();
+      tellChanged(key, isDelete);
     }
   } catch (failure) {
     if (failure.isUnknown === false) {
@@ -225,12 +238,13 @@ async function change(key, request) {
     if (shown !== mine) {
       return;
     }
+    const refusal = `You have ${isDelete ? 'deleted' : 'saved'} nothing${mine.changes.unanswered > 0 ? ' this time' : ''}.`;
     if (failure.type !== 'precondition') {
-      tell(whyNotChanged(failure));
+      tell(whyNotChanged(failure, isDelete ? 'Not deleted' : 'Not saved'));
     } else if (mine.key === null) {
       tell(`There is such a key already.${perhapsOwn(mine.changes)} Choose another name, or open that key in the list.`);
     } else {
-      compare('linearizable');
+      compare('linearizable', refusal);
     }
   }
   lookNow();
@@ -250,6 +264,11 @@ export function holdsAnEdit() {
     say(byId('close'), 'Discard the change');
   }
   return isBusy() || isEdited();
+}
+
+// The listener gets the key, and whether it was deleted.
+export function onChanged(listener) {
+  tellChanged = listener;
 }
 
 // Opens a key, or closes the editor for null.
@@ -283,14 +302,14 @@ export function putAside() {
 }
 
 export function restoreDraft() {
-  const edit = drafts.take(caller.name());
+  const edit = drafts.take(caller.id());
   if (edit === null || !(edit.key === null ? rights.writable().length > 0 : rights.mayWrite(edit.key))) {
     return;
   }
-  const { key, revision, lineEnd, hasLifetime, changes } = edit;
-  Object.assign(begin(key, edit.text), { revision, lineEnd, hasLifetime, changes, text: null });
+  const { key, revision, lineEnd, hasLifetime, lostLifetime, changes } = edit;
+  Object.assign(begin(key, edit.text), { revision, lineEnd, hasLifetime, lostLifetime, changes, text: null });
   byId('key').value = edit.name;
-  lifetimes.offer(hasLifetime);
+  lifetimes.offer(shown);
   lifetimes.restore(edit.lifetime);
   showAddress({ ...place(), key });
   if (key === null) {
@@ -314,6 +333,11 @@ byId('change').addEventListener('submit', submitted => {
   } catch (wrong) {
     say(byId('editor-note'), wrong.message);
     byId('key').focus();
+    return;
+  }
+  if (lacksLifetime()) {
+    say(byId('editor-note'), `Choose a lifetime before you save. ${ASK_FOR_LIFETIME}`);
+    byId('lifetime').focus();
     return;
   }
   change(key, { method: 'PUT', query: lifetimes.query(), body: shown.fixedBytes ?? encoded(typedText(), shown.lineEnd) });

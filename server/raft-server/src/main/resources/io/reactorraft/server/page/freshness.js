@@ -15,7 +15,8 @@ let due = Promise.withResolvers();
 // The read asks for no key, so that the page does not show up in its own figure of requests.
 export async function hasCaughtUp(status, signal) {
   try {
-    return status.leader !== null && Boolean((await ask('v1/leaderships?limit=1', { timeout: TO_CATCH_UP, signal })).json());
+    return status.leader !== null && !status.loading
+      && Boolean((await ask('v1/leaderships?limit=1', { timeout: TO_CATCH_UP, signal })).json());
   } catch {
     signal.throwIfAborted();
     return false;

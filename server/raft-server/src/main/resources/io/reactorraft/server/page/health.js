@@ -1,6 +1,7 @@
 // Judges a status: how the cluster is, in one sentence, and what somebody has to do.
 
 import { ADVICE } from './advice.js';
+import { whole } from './text.js';
 
 const CLOCK_LIMIT_MILLIS = 1000;
 const NEARLY_FULL = 0.9;
@@ -60,9 +61,27 @@ function waiting(status) {
   return { level: 'warning', verdict: `${status.id} is not in a cluster yet`, reason, todo };
 }
 
+function loading(member, reason, todo) {
+  return { level: 'warning', verdict: `${member} is loading its data`, reason, todo };
+}
+
+// For a look that has failed. status: the latest one, or null.
+export function judgeFailure(failure, status) {
+  const member = status?.id ?? 'The member';
+  if (failure.type === 'not-ready' && failure.message.includes('being recovered')) {
+    return loading(member, 'It reads its log and its snapshot from the disk.', []);
+  }
+  const verdict = `${member} ${failure.isSilence ? 'does not answer' : 'cannot tell how it is'}`;
+  const others = status?.members.length > 1 ? ' The table of members links to the others.' : '';
+  return { level: 'broken', verdict, reason: failure.message + others, todo: [] };
+}
+
 // A member knows its own alarms alone, so this never says more than that. isCurrent: whether the member has just caught up with a
 // leader. store: what the store holds and may hold, in bytes; null where that is not known.
 export function judge(status, isCurrent, store) {
+  if (status.loading) {
+    return loading(status.id, `It has applied ${whole(status.appliedIndex)} of ${whole(status.commitIndex)} entries.`, raised(status));
+  }
   if (status.members.length === 0 || (status.leader !== null && !status.members.some(member => member.id === status.id))) {
     return waiting(status);
   }

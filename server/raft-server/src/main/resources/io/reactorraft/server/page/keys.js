@@ -1,6 +1,6 @@
 // Lists the keys that the address names. Values may be passwords, so the list has none.
 
-import { addressOf, folderOf, place, showAddress } from './address.js';
+import { addressOf, claimAddress, folderOf, place, showAddress, undoAddress } from './address.js';
 import * as caller from './caller.js';
 import { clientsOf } from './clients.js';
 import * as editor from './editor.js';
@@ -8,7 +8,7 @@ import * as lifetimes from './lifetimes.js';
 import { PagedList, queryOf } from './list.js';
 import * as question from './question.js';
 import * as rights from './rights.js';
-import { byId, element, renew, size, visible, whole } from './text.js';
+import { byId, element, isolated, renew, size, visible, whole } from './text.js';
 
 // Of the sessions of the keys that were listed last.
 let clients = new Map();
@@ -82,6 +82,7 @@ function beginningOfNewKey() {
 }
 
 function moveTo(listed) {
+  byId('keys-done').replaceChildren();
   list.moveTo(listed);
   showFolders(listed.prefix);
   byId('new-key').hidden = beginningOfNewKey() === undefined;
@@ -103,19 +104,43 @@ export function refresh(version) {
 export function clear() {
   list.clear();
   clients = new Map();
-  byId('folders').replaceChildren();
+  ['folders', 'keys-done'].forEach(id => byId(id).replaceChildren());
 }
+
+// The key may lie outside the folder or the page that is listed, so the list alone may not show the change.
+editor.onChanged((key, isDeleted) => {
+  const name = isDeleted ? isolated(key) : element('a', { href: addressOf({ key }) }, isolated(key));
+  byId('keys-done').replaceChildren(isDeleted ? 'Deleted ' : 'Saved ', name, '.');
+});
 
 byId('prefix').addEventListener('input', () => {
   const listed = { prefix: byId('prefix').value, after: null };
   moveTo(listed);
   showAddress(listed);
 });
-byId('new-key').addEventListener('click', () => editor.create(beginningOfNewKey()));
-addEventListener('hashchange', changed => {
+byId('new-key').addEventListener('click', () => {
+  byId('keys-done').replaceChildren();
+  editor.create(beginningOfNewKey());
+});
+
+// Opening a key is no step of the history. With a modifier key, the browser opens another window.
+byId('keys').addEventListener('click', clicked => {
+  const link = clicked.target.closest('a[href*="key="]');
+  if (link !== null && !(clicked.ctrlKey || clicked.metaKey || clicked.shiftKey || clicked.altKey)) {
+    clicked.preventDefault();
+    showAddress(place(link.hash));
+    followAddress();
+  }
+});
+
+// Unlike hashchange, this also comes between two steps whose addresses are hidden.
+addEventListener('popstate', () => {
   if (question.isOpen() || editor.holdsAnEdit()) {
-    history.replaceState(null, '', changed.oldURL);
-  } else if (caller.name() !== null) {
+    undoAddress();
+    return;
+  }
+  claimAddress();
+  if (caller.id() !== null) {
     followAddress();
   }
 });

@@ -22,11 +22,11 @@ function showTimeToLive() {
   byId('ttl').disabled = !isWanted; // or the browser would demand a number in a hidden field
 }
 
-// The first choice leaves the key's lifetime as it is.
-export function offer(hasLifetime) {
+// The first choice leaves the key's lifetime as it is. If the key has lost its lifetime, that choice is no answer.
+export function offer({ hasLifetime, lostLifetime }) {
   const choices = hasLifetime
     ? { keep: 'Keep it', ttl: 'Set a new time to live', none: 'Remove it: the key stays' }
-    : { none: 'None: the key stays', ttl: 'Set a time to live' };
+    : { ...(lostLifetime ? { unanswered: 'Choose…' } : {}), none: 'None: the key stays', ttl: 'Set a time to live' };
   byId('lifetime').replaceChildren(...Object.entries(choices).map(([value, text]) => element('option', { value }, text)));
   byId('lifetime').selectedIndex = 0;
   byId('ttl').value = '';

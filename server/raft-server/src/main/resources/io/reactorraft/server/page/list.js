@@ -1,11 +1,13 @@
-// A list that is searched by the beginning of its names, and read a page at a time, as this member has it.
+// A list that is searched, and read a page at a time, as this member has it.
 
 import { button, element, renew, say } from './text.js';
 
 const PAGE = 50;
 
-export function queryOf({ prefix, after }) {
-  return new URLSearchParams({ prefix, ...(after === null ? {} : { after }), limit: PAGE, consistency: 'stale' });
+// The place's prefix is what somebody searches for, and is sent as this parameter.
+export function queryOf({ prefix, after }, parameter = 'prefix', limit = PAGE) {
+  const search = prefix === '' ? {} : { [parameter]: prefix };
+  return new URLSearchParams({ ...search, ...(after === null ? {} : { after }), limit, consistency: 'stale' });
 }
 
 export class PagedList {

@@ -1,10 +1,11 @@
 // Keeps the page up to date while somebody sees it. The requests of a look follow each other, so a window needs one connection.
 
+import { claimAddress } from './address.js';
 import * as caller from './caller.js';
 import * as editor from './editor.js';
 import * as figures from './figures.js';
 import * as freshness from './freshness.js';
-import { judge } from './health.js';
+import { judge, judgeFailure } from './health.js';
 import { jobs } from './jobs.js';
 import * as keys from './keys.js';
 import * as leadership from './leadership.js';
@@ -13,7 +14,7 @@ import * as members from './members.js';
 import { parse } from './metrics.js';
 import * as question from './question.js';
 import * as rights from './rights.js';
-import { byId, element, renew, say } from './text.js';
+import { button, byId, element, renew, say } from './text.js';
 
 const TABLES = [jobs, locks, leaderships, sessions];
 const NO_VERDICT = { level: 'unknown', verdict: 'Asking the member how it is', reason: '', todo: [] };
@@ -56,7 +57,10 @@ async function look(signal) {
   members.show(status);
   leadership.seen(status);
   tell(judge(status, isCurrent, figures.storeOf(reading?.samples ?? [])));
-  byId('details').hidden = status.members.length === 0; // without a cluster, "There are no keys" would mislead
+  byId('details').hidden = status.members.length === 0 || status.loading === true; // "There are no keys" would mislead
+  if (status.loading) {
+    return; // a read would wait for the data, and then pass for a member that does not answer
+  }
   await keys.refresh(`${status.revision} ${isCurrent}`); // a member may have caught up since it told its revision
   for (const table of TABLES) {
     signal.throwIfAborted();
@@ -74,10 +78,9 @@ async function look(signal) {
 }
 
 function failed(failure) {
-  const verdict = `${status?.id ?? 'The member'} ${failure.isSilence ? 'does not answer' : 'cannot tell how it is'}`;
-  const others = status?.members.length > 1 ? ' The table of members links to the others.' : '';
-  tell({ level: 'broken', verdict, reason: failure.message + others, todo: [] });
-  unwatched(verdict);
+  const judgement = judgeFailure(failure, status);
+  tell(judgement);
+  unwatched(judgement.verdict);
 }
 
 function unwatched(why) {
@@ -115,12 +118,18 @@ caller.onChange(() => {
   question.dismiss();
   editor.putAside();
   [freshness, members, leadership, figures, keys, ...TABLES].forEach(view => view.clear());
+  claimAddress();
   restart();
-  if (caller.name() !== null) {
+  if (caller.id() !== null) {
     keys.followAddress();
     editor.restoreDraft();
   }
 });
+// Links would put the section into the address, which belongs to the keys.
+byId('sections').append(...[...document.querySelectorAll('#details h2')].map(title => button(title.textContent, {}, () => {
+  title.scrollIntoView();
+  title.focus({ preventScroll: true });
+})));
 document.addEventListener('visibilitychange', () => {
   unwatched('the page does not look while it is hidden');
   restart();

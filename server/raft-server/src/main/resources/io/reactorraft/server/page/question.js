@@ -46,11 +46,12 @@ function copy(part) {
 }
 
 // After a failure the question is over: a second yes might run a job twice.
-async function post(path, body) {
+async function send(path, body) {
   const mine = pending;
   setBusy(true);
   try {
-    (await ask(path, { method: 'POST', body, headers: { 'Content-Type': 'application/json' }, timeout: PATIENCE_WITH_CHANGES })).json();
+    const request = body === null ? { method: 'DELETE' } : { method: 'POST', body, headers: { 'Content-Type': 'application/json' } };
+    (await ask(path, { ...request, timeout: PATIENCE_WITH_CHANGES })).json();
     if (pending === mine) {
       dismiss();
     }
@@ -66,10 +67,12 @@ async function post(path, body) {
   lookNow();
 }
 
-// A button that posts this request after the question. Its attributes hold the request, so the button is replaced if the request differs.
+// A button that posts this request after the question, or deletes the path if the request is null. Its attributes hold the request, so
+// the button is replaced if the request differs.
 export function offer(label, subject, path, request, question) {
-  const body = JSON.stringify(request);
-  return button(label, { 'aria-label': `${label}: ${subject}`, 'data-request': body }, () => confirm(question, () => post(path, body)));
+  const body = request && JSON.stringify(request);
+  const attributes = { 'aria-label': `${label}: ${subject}`, 'data-request': body ?? path };
+  return button(label, attributes, () => confirm(question, () => send(path, body)));
 }
 
 byId('yes').addEventListener('click', () => pending?.());

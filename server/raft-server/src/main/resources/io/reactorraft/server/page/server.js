@@ -55,6 +55,6 @@ export async function request(path, options) {
   return { headers: response.headers, bytes, json };
 }
 
-export function whyNotChanged(failure) {
-  return failure.isUnknown ? `Nobody knows whether this was done. ${failure.message}` : `Not changed: ${failure.message}`;
+export function whyNotChanged(failure, refusal = 'Not changed') {
+  return failure.isUnknown ? `Nobody knows whether this was done. ${failure.message}` : `${refusal}: ${failure.message}`;
 }

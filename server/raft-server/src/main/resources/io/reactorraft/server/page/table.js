@@ -5,6 +5,10 @@ import { PagedList, queryOf } from './list.js';
 import { mayReadAll } from './rights.js';
 import { byId, element, isolated, whole } from './text.js';
 
+// On such a screen, style.css gives each cell a line of its own.
+const NARROW = matchMedia('(max-width: 47.99rem)');
+const NARROW_PAGE = 10;
+
 export function actionsCell(buttons) {
   return element('td', { role: 'cell', class: 'actions' }, ...buttons);
 }
@@ -31,7 +35,7 @@ function note(kind, shown, total) {
 // lines. kind.none: what to say of an empty list, to a caller who sees everything and to any other.
 export function table(kind) {
   const { noun } = kind;
-  const search = element('input', { id: `${noun}-prefix`, type: 'search', autocomplete: 'off', autocapitalize: 'off', spellcheck: 'false' });
+  const search = element('input', { id: `${noun}-search`, type: 'search', autocomplete: 'off', autocapitalize: 'off', spellcheck: 'false' });
   const form = element('p', { class: 'search', hidden: '' }, element('label', { for: search.id }, kind.searched), search);
   const titles = [...Object.keys(kind.columns), ...(kind.actions ? [element('span', { class: 'spoken' }, 'Actions')] : [])];
   const head = element('tr', { role: 'row' }, ...titles.map(title => element('th', { role: 'columnheader', scope: 'col' }, title)));
@@ -49,11 +53,12 @@ export function table(kind) {
     noun,
     turnTo: place => list.moveTo(place),
     async read(place, signal) {
-      const { [noun]: items, total, more } = await read(`v1/${noun}?${queryOf(place)}`, { signal });
+      const query = queryOf(place, 'search', NARROW.matches ? NARROW_PAGE : undefined);
+      const { [noun]: items, total, more } = await read(`v1/${noun}?${query}`, { signal });
       form.hidden = total === 0 && place.prefix === '' && search !== document.activeElement;
       return { rows: items.map(item => row(kind, item)), note: note(kind, items.length, total), next: more ? kind.idOf(items.at(-1)) : null };
     },
   });
-  search.addEventListener('input', () => list.moveTo({ prefix: search.value, after: null }));
+  search.addEventListener('input', () => list.moveTo({ prefix: search.value.trim(), after: null }));
   return list;
 }

@@ -108,6 +108,12 @@ export function duration(seconds) {
   return seconds < 120 ? `${short(seconds)} s` : `${whole(Math.round(seconds / 60))} min`;
 }
 
+// A time that somebody has set, without rounding: 24 h, or 1 min 30 s.
+export function period(seconds) {
+  const parts = { h: Math.floor(seconds / 3600), min: Math.floor(seconds / 60) % 60, s: Number((seconds % 60).toFixed(3)) };
+  return Object.entries(parts).filter(([, amount]) => amount > 0).map(([unit, amount]) => `${whole(amount)} ${unit}`).join(' ') || '0 s';
+}
+
 // A year beyond 9999 stays as the server wrote it.
 export function moment(time) {
   return Number.isNaN(Date.parse(time)) ? time : MOMENT.format(new Date(time));

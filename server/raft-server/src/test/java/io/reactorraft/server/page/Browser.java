@@ -59,6 +59,11 @@ final class Browser implements AutoCloseable {
         await("body:not([data-former]) #access label", "token");
     }
 
+    /** Moves among the steps that this page has in the history, and returns once the page has reacted. */
+    void go(int steps) {
+        evaluate("new Promise(done => { addEventListener('popstate', () => done()); history.go(" + steps + "); })");
+    }
+
     void useColourScheme(String scheme) {
         send(
                 "Emulation.setEmulatedMedia",

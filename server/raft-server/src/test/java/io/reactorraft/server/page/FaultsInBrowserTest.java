@@ -112,7 +112,14 @@ class FaultsInBrowserTest extends InBrowser {
         browser.await("#access:not([hidden]) label", "This server asks for a token");
         assertThat(List.of("health", "details", "editor", "question", "sign-out"))
                 .noneMatch(this::isShown);
-        assertThat(browser.text("html") + value()).doesNotContain("billing", "hunter2", "Ada", "leads");
+        assertThat(browser.text("html")).doesNotContain("leads");
+        assertNothingOfBillingIsLeft();
+    }
+
+    private void assertNothingOfBillingIsLeft() {
+        assertThat(isShown("editor")).isFalse();
+        assertThat(browser.text("html") + value() + browser.evaluate("location.href + prefix.value"))
+                .doesNotContain("billing", "hunter2", "Ada");
     }
 
     /** The page's requests are held, so that it cannot learn of the revoked token before the click. */
@@ -155,8 +162,81 @@ class FaultsInBrowserTest extends InBrowser {
 
         tokens("first admin Bob");
         signIn(browser, "first");
-        browser.await("#editor[open] #about-value", "revision 1");
+        browser.await("#key-list", "billing/");
+        openKey("billing/password");
         assertThat(List.of(value(), password())).containsOnly("hunter2");
+    }
+
+    @Test
+    void anEditFollowsATokenWithoutANameAndNotItsLine() throws IOException {
+        replaceToken("first", "a write\nb write");
+        browser.open(url(guarded.api.address()) + "#key=billing/password");
+        signIn(browser, "a");
+        browser.await("#editor[open] #about-value", "revision");
+        browser.type("!");
+
+        tokens("# a comment\na write\nb write");
+        browser.await("#caller", "write of line 3");
+        browser.await("#editor[open] #editor-note", "Your change is not saved yet.");
+        assertThat(value()).contains("!");
+
+        tokens("# a comment\nb write");
+        signIn(browser, "b");
+        browser.await("#caller", "write of line 3");
+        assertThat(isShown("editor")).isFalse();
+        openKey("billing/password");
+        assertThat(value()).isEqualTo("hunter2");
+    }
+
+    @Test
+    void theNextTeamFindsNoNameInTheAddressOrTheHistory() throws IOException {
+        openPassword();
+        browser.evaluate("location.hash = '#prefix=billing/p'");
+        openKey("billing/password");
+        tokens("second write:orders/ orders");
+        assertOnlyThePromptIsLeft();
+        browser.go(-1);
+        assertOnlyThePromptIsLeft();
+        browser.reload();
+
+        signIn(browser, "second");
+        browser.await("#key-list", "orders/");
+        for (int steps : new int[] {-1, 2}) {
+            assertNothingOfBillingIsLeft();
+            browser.go(steps);
+        }
+        assertNothingOfBillingIsLeft();
+    }
+
+    @Test
+    void backRevealsNothingAfterASignOutAndKeepsNobodySignedIn() throws IOException {
+        tokens("first admin Ada\nsecond write:orders/ orders");
+        openPassword();
+        browser.evaluate("location.hash = '#prefix=billing/'");
+        browser.await("#editor:not([open]) #close", "Close");
+        click("#sign-out");
+        signIn(browser, "second");
+        browser.await("#key-list", "orders/");
+        browser.go(-1);
+        assertNothingOfBillingIsLeft();
+
+        browser.open(browser.evaluate("new URL('livez', location).href").asString());
+        browser.await("body", "[+]loop ok");
+        browser.evaluate("history.back()");
+        assertOnlyThePromptIsLeft();
+    }
+
+    @Test
+    void aMemberThatStartsSaysThatItLoadsItsData() {
+        try (HttpFixture starting = new HttpFixture()) {
+            browser.open(url(starting.api.address()));
+            browser.await("#health[data-level=warning]", "The member is loading its data");
+            starting.node.leaveMembersOut();
+            starting.behind();
+            browser.await("#reason", "It has applied 7 of 8 entries.");
+            assertThat(browser.text("#verdict")).isEqualTo("n1 is loading its data");
+            browser.open("about:blank");
+        }
     }
 
     @Test
@@ -296,7 +376,15 @@ class FaultsInBrowserTest extends InBrowser {
         }
     }
 
-    private void moveTheLeadership() {
+    private void moveTheLeadership() throws IOException {
+        for (int width : new int[] {768, 1024, 1280}) {
+            browser.resize(width, 800);
+            keepWindow("members-" + width);
+            assertThat(browser.evaluate("members.scrollWidth - members.clientWidth")
+                            .asInt())
+                    .as("pixels cut off at %d", width)
+                    .isZero();
+        }
         click("#member-rows button");
         String next = browser.text("#question[open] h2").replaceFirst("Make (n\\d) the leader\\?", "$1");
         assertThat(next).isIn("n1", "n2", "n3");

@@ -223,6 +223,63 @@ class KeysInBrowserTest extends InBrowser {
     }
 
     @Test
+    void aRefusedDeleteSaysThatItHasDeletedNothing() {
+        http.put("/v1/kv/a", "1");
+        openKey("a");
+        http.put("/v1/kv/a", "theirs");
+        click("#delete");
+        click("#yes");
+        browser.await("#editor-note", "You have deleted nothing. Somebody else changed this key meanwhile.");
+        assertThat(http.get("/v1/kv/a").body()).isEqualTo("theirs");
+    }
+
+    @Test
+    void aNewKeyOutsideTheListIsNamedAndOpeningItLeavesNoStepInTheHistory() {
+        http.put("/v1/kv/a/1", "1");
+        browser.evaluate("location.hash = '#prefix=a/'");
+        browser.await("#key-list .key", "1");
+        click("#new-key");
+        browser.evaluate("document.activeElement.select()");
+        browser.type("b/" + MARKUP);
+        closeWith("save");
+        assertThat(browser.text("#keys-done")).isEqualTo("Saved b/" + MARKUP + ".");
+
+        String step = "navigation.currentEntry.key";
+        String before = browser.evaluate(step).asString();
+        for (String link : List.of("#keys-done a", "#key-list .key")) {
+            browser.await(link, MARKUP);
+            click(link);
+            browser.await("#editor[open] #about-value", "revision 2");
+            closeWith("close");
+        }
+        assertThat(browser.evaluate(step).asString()).isNotEmpty().isEqualTo(before);
+    }
+
+    @Test
+    void aKeyThatHasEndedReturnsOnlyWithAChosenLifetime(@TempDir Path data) throws IOException {
+        try (SingleServer server = new SingleServer(data)) {
+            long session = server.openSession();
+            server.ask("PUT", "/v1/kv/a?session=" + session);
+            browser.open(server.options.endpoints + "/#key=a");
+            browser.await("#editor[open] #about-value", "Ends with session");
+            browser.type("mine");
+            server.ask("DELETE", "/v1/sessions/" + session);
+            click("#save");
+            browser.await("#editor-note", "The key had a lifetime. How long should it stay now?");
+            click("#save");
+            browser.await("#editor-note", "Choose a lifetime before you save.");
+            browser.reload();
+            browser.await("#editor[open] #editor-note", "How long should it stay now?");
+            assertThat(server.ask("GET", "/v1/kv").path("entries")).isEmpty();
+
+            setTimeToLive("1", "h");
+            closeWith("save");
+            assertThat(server.ask("GET", "/v1/kv").findValues("expiresAt")).hasSize(1);
+            browser.open("about:blank");
+        }
+    }
+
+    @Test
     void anEditOutlastsAReloadUntilItIsDiscarded() {
         http.put("/v1/kv/a", "1");
         openKey("a");

@@ -110,7 +110,7 @@ class ListsInBrowserTest extends InBrowser {
         browser.await("#locks .note", "This shows 50 of 60.");
         click("#locks [data-name=Next]");
         browser.await("#locks tbody tr:first-child th", "../151");
-        browser.tabTo("locks-prefix");
+        browser.tabTo("locks-search");
         browser.type("../107");
         browser.await("#locks .note", "This shows 1 of 60.");
         assertThat(browser.text("#locks [data-label=Session]")).isEqualTo(Long.toString(session));
@@ -121,8 +121,39 @@ class ListsInBrowserTest extends InBrowser {
         assertThat(http.get("/v1/locks").body()).doesNotContain("freed");
         browser.tabTo("yes");
         browser.press("Enter");
-        browser.await("#locks [data-label=Holder]", "freed: it passes on when the session ends");
+        browser.await("#locks [data-label=Holder]", "freed: it passes on when the session ends, within 10 min");
         assertThat(http.put("/v1/sessions/" + session, "").status()).isEqualTo(410);
+
+        click("#locks .actions button");
+        browser.await("#question[open] h2", "Close session " + session + "?");
+        click("#yes");
+        browser.await("#locks .note", "Nobody holds one.");
+    }
+
+    @Test
+    void aSessionIsFoundByItsIdAndAJobByAWordAndAPhoneGetsShortPages() {
+        for (int i = 10; i < 22; i++) {
+            new ScheduledJob(http, "shop/job" + i);
+        }
+        ScheduledJob late = new ScheduledJob(http, "shop/sendInvoices", "fixed delay of PT24H");
+        late.finish(late.begin(), RunOutcome.RUN_FAILED, "the run took longer than its timeout of PT1M30S");
+        browser.resize(375, 800);
+        browser.await("#jobs .note", "This shows 10 of 13.");
+        browser.await("#sessions .note", "This shows 10 of 13.");
+        click("#sections button:last-child");
+        assertThat(topOf("#sessions h2")).isBetween(0, 100);
+
+        browser.await("#locks .rows", "sendInvoices");
+        browser.press("Tab");
+        browser.type(browser.text("#locks [data-label=Session]"));
+        browser.await("#sessions .note", "This shows 1 of 13.");
+        assertThat(browser.text("#sessions [data-label=Time]")).isEqualTo("10 min");
+
+        browser.evaluate("document.getElementById('jobs-search').focus()");
+        browser.type("invoice");
+        browser.await("#jobs .note", "This shows 1 of 13.");
+        assertThat(browser.text("#jobs [data-label=Schedule]")).isEqualTo("fixed delay of 24 h");
+        assertThat(browser.text("#jobs .rows")).contains("its timeout of 1 min 30 s");
     }
 
     @Test
