@@ -119,15 +119,22 @@ class TutorialTest {
                 "curl shows the seats",
                 () -> watch.expected().matcher(curl.output()).find());
 
-        window.reserve(12, MARKUP);
+        window.clickTwiceAtOnce(MARKUP, 12);
         window.awaitText("12 · " + MARKUP);
+        window.clickAgain(12);
+        window.clickAs("Grace", 12);
+        assertThat(window.posts())
+                .as("neither a double click nor another guest pays")
+                .singleElement()
+                .asString()
+                .doesNotContain("/pay");
         await("curl shows the change", () -> curl.output().contains(MARKUP));
         curl.stop();
         assertThat(window.is("document.querySelector('img, b')")).isFalse();
-        window.reserve(11, " ");
+        window.clickAs(" ", 11);
         window.awaitText("a name has 1 to 40 characters");
         window.checkWidths("live");
-        window.click(12);
+        window.clickAs(MARKUP, 12);
         window.awaitText(MARKUP + " · paid");
     }
 
@@ -174,6 +181,8 @@ class TutorialTest {
         int streams = window.streams();
         requireNonNull(running.remove(other)).stop();
         window.awaitText("Not live");
+        window.clickAs("Grace", 10);
+        window.awaitText("Nothing was sent");
         window.checkWidths("not-live");
 
         int timesLive = window.timesLive();
@@ -193,6 +202,7 @@ class TutorialTest {
         window.awaitLive();
         window.awaitText("1 · Ada · paid");
         window.awaitText("2 · Grace");
+        assertThat(window.uncaughtErrors()).isEmpty();
     }
 
     private void rollOutAndBack(List<String> firstRelease, String secondRelease, Window window) {

@@ -16,16 +16,24 @@ import tools.jackson.databind.ObjectMapper;
 final class Window {
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** Notes the status, the instance and the id of each stream that the page opens, and how often the page says that it is live. */
+    /**
+     * Notes the status, the instance and the id of each stream that the page opens, each POST, each uncaught error, and how
+     * often the page says that it is live.
+     */
     private static final String OBSERVER = """
             const realFetch = fetch;
             window.streams = [];
+            window.posts = [];
             window.fetch = async (url, options) => {
+              if (options.method === 'POST') posts.push(url);
               const response = await realFetch(url, options);
               if (url.endsWith('live')) streams.push({status: response.status, instance: response.headers.get('X-Instance'),
                   lastId: options.headers['Last-Event-ID']});
               return response;
             };
+            window.uncaught = [];
+            addEventListener('error', event => uncaught.push(event.message));
+            addEventListener('unhandledrejection', event => uncaught.push(String(event.reason)));
             window.timesLive = 0;
             new MutationObserver(changes => timesLive += changes.filter(each => each.target.id === 'connection'
                 && each.addedNodes[0]?.data.startsWith('Live')).length).observe(document, {subtree: true, childList: true});
@@ -75,13 +83,31 @@ final class Window {
         return evaluate("streams.at(-1).instance").asString().endsWith(address);
     }
 
-    void reserve(int seat, String name) {
-        evaluate("guest.value = " + JSON.valueToTree(name));
-        click(seat);
+    /** The addresses of the page's POST requests, without repetitions. */
+    List<String> posts() {
+        return evaluate("[...new Set(posts)]")
+                .valueStream()
+                .map(JsonNode::asString)
+                .toList();
     }
 
-    void click(int seat) {
+    List<String> uncaughtErrors() {
+        return evaluate("uncaught").valueStream().map(JsonNode::asString).toList();
+    }
+
+    void clickAs(String name, int seat) {
+        evaluate("guest.value = " + JSON.valueToTree(name) + "; guest.dispatchEvent(new Event('input'))");
         evaluate("seats.children[" + (seat - 1) + "].click()");
+    }
+
+    void clickTwiceAtOnce(String name, int seat) {
+        evaluate("guest.value = " + JSON.valueToTree(name));
+        evaluate("[1, 2].forEach(() => seats.children[" + (seat - 1) + "].click())");
+    }
+
+    /** The second click of a double click. */
+    void clickAgain(int seat) {
+        evaluate("seats.children[" + (seat - 1) + "].dispatchEvent(new MouseEvent('click', {detail: 2}))");
     }
 
     /** With {@code -Dtutorial.pictures=FOLDER}, pictures of both widths are written there. */
