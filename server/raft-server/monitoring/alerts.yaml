@@ -194,7 +194,7 @@ groups:
           severity: page
         annotations:
           summary: "No member of {{ or $labels.cluster_id $labels.job }} can reach {{ $labels.peer }}"
-          action: "Restart the member, or fix the network. The member catches up automatically. If its data directory is lost, replace the member with raft-server member replace. In a cluster of three, one more failure stops all writes."
+          action: "Restart the member, or fix the network. The member catches up automatically. If its data directory is lost, replace the member with raft-server member replace. A cluster of three needs two members for writes."
           runbook_url: "{{ $externalLabels.raft_repository_url }}server/docs/operating/troubleshooting.md#a-member-is-down-raftmemberisdown"
       - alert: RaftReplicasDiffer
         expr: raft_alarm{kind=~"divergence|outcome-differs"} == 1

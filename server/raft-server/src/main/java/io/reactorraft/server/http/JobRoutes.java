@@ -1,6 +1,7 @@
 package io.reactorraft.server.http;
 
 import io.reactorraft.coordination.internal.serving.ClientSessions;
+import io.reactorraft.coordination.internal.serving.SessionLists.ListedJob;
 import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.JobCommand;
 import io.reactorraft.coordination.proto.Result;
@@ -71,11 +72,15 @@ record JobRoutes(RequestGate gate) {
         return item.put("id", job.getId()).put("paused", job.getPaused()).put("runRequested", job.getRequested() != 0);
     }
 
-    static void describe(ObjectNode item, StoredJob job) {
+    static void describe(ObjectNode item, ListedJob listed) {
+        StoredJob job = listed.stored();
         state(item, job)
                 .put("schedule", job.getSchedule())
                 .put("owner", job.getOwner().isEmpty() ? null : job.getOwner())
                 .put("nextFiring", job.getNext() == NEVER ? null : time(job.getNext()));
+        if (listed.retryMillis() != 0) {
+            item.put("nextRetry", time(listed.retryMillis()));
+        }
         if (job.hasOpen()) {
             run(item.putObject("openRun"), job.getOpen());
         }

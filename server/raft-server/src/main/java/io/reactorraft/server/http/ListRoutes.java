@@ -5,10 +5,10 @@ import io.reactorraft.coordination.internal.serving.ClientSessions.Kind;
 import io.reactorraft.coordination.internal.serving.ClientSessions.Session;
 import io.reactorraft.coordination.internal.serving.SessionLists;
 import io.reactorraft.coordination.internal.serving.SessionLists.HeldName;
+import io.reactorraft.coordination.internal.serving.SessionLists.ListedJob;
 import io.reactorraft.coordination.internal.serving.SessionLists.ListedSession;
 import io.reactorraft.coordination.internal.serving.SessionLists.Page;
 import io.reactorraft.coordination.internal.store.PathRule;
-import io.reactorraft.coordination.proto.StoredJob;
 import io.reactorraft.server.api.Json;
 import io.reactorraft.server.api.LockAnswers;
 import io.reactorraft.server.api.Operations;
@@ -93,7 +93,7 @@ record ListRoutes(RequestGate gate) {
     Mono<Answer> jobs(Exchange exchange) {
         SessionLists lists = gate.pass().sessions().lists();
         Query query = query(exchange);
-        Mono<Page<StoredJob>> page = lists.jobs(
+        Mono<Page<ListedJob>> page = lists.jobs(
                 exchange.permit()::sees, filter(query), query.one("after", ""), limit(query), consistency(query));
         return answer(exchange, page, "jobs", JobRoutes::describe);
     }

@@ -269,6 +269,7 @@ paths:
           in: query
           description: The last session of the page before.
           schema: {type: integer, format: int64, minimum: 0}
+        - $ref: '#/components/parameters/Search'
         - $ref: '#/components/parameters/Limit'
         - $ref: '#/components/parameters/Consistency'
       responses:
@@ -365,6 +366,7 @@ paths:
       parameters:
         - $ref: '#/components/parameters/Prefix'
         - $ref: '#/components/parameters/After'
+        - $ref: '#/components/parameters/Search'
         - $ref: '#/components/parameters/Limit'
         - $ref: '#/components/parameters/Consistency'
       responses:
@@ -435,6 +437,7 @@ paths:
       parameters:
         - $ref: '#/components/parameters/Prefix'
         - $ref: '#/components/parameters/After'
+        - $ref: '#/components/parameters/Search'
         - $ref: '#/components/parameters/Limit'
         - $ref: '#/components/parameters/Consistency'
       responses:
@@ -530,6 +533,7 @@ paths:
       parameters:
         - $ref: '#/components/parameters/Prefix'
         - $ref: '#/components/parameters/After'
+        - $ref: '#/components/parameters/Search'
         - $ref: '#/components/parameters/Limit'
         - $ref: '#/components/parameters/Consistency'
       responses:
@@ -992,6 +996,11 @@ components:
       name: prefix
       in: query
       description: The beginning of the keys or names. By default, it is empty.
+      schema: {type: string}
+    Search:
+      name: search
+      in: query
+      description: A text that the name or id contains, in any case of letters. It may also be in the holder, the owner or the session's id.
       schema: {type: string}
     After:
       name: after
@@ -1469,7 +1478,8 @@ components:
         session: {$ref: '#/components/schemas/SessionId'}
         request: {type: integer, format: int64}
         waitingCount: {type: integer}
-        freed: {type: boolean, description: "This member has seen an operator free the lock. It is held until its session ends."}
+        freed: {type: boolean, description: "An operator has freed a lock of this session. The name is held until the session ends."}
+        endsWithin: {type: string, example: 600s, description: "With `freed`: how long the session may last, unless all members restart."}
     HeldLock:
       type: object
       description: A lock, and the fencing token of the holder that is to lose the lock.
@@ -1528,6 +1538,10 @@ components:
           description: >-
             It lies in the past if the job is overdue or paused. It is null if the schedule has no more firings, or while a job with a
             fixed delay runs.
+        nextRetry:
+          type: string
+          format: date-time
+          description: When the owner will retry the failed last run. After a restart, a member may lack the time for a minute.
         openRun: {$ref: '#/components/schemas/JobRun'}
         lastRun: {$ref: '#/components/schemas/JobRun'}
     JobRun:
@@ -1664,8 +1678,9 @@ components:
       type: object
       description: The field `role` has the caller's highest role. A token without prefixes has one prefix, which is empty.
       additionalProperties: true
-      required: [name, role, prefixes]
+      required: [id, name, role, prefixes]
       properties:
+        id: {type: string, description: "Tells callers apart. Tokens with the same name share it, and a token without a name has its own."}
         name: {type: string}
         role: {$ref: '#/components/schemas/AccessRole'}
         prefixes: {type: array, items: {$ref: '#/components/schemas/PrefixRole'}}
@@ -1693,6 +1708,7 @@ components:
         appliedIndex: {type: integer, format: int64}
         lastIndex: {type: integer, format: int64}
         lastTerm: {type: integer, format: int64, description: "The term of the entry at lastIndex."}
+        loading: {type: boolean, description: "The member has started, and still applies its log. Its `members` may be empty or old."}
         firstIndex: {type: integer, format: int64}
         revision: {type: integer, format: int64}
         compactedRevision: {type: integer, format: int64}

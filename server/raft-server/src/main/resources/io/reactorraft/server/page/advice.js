@@ -30,7 +30,7 @@ export const ADVICE = {
   "two-groups": { title: "Two clusters run under one name", advice: "Stop the cluster whose data you do not need. If clients have written to it, save a copy of its data directories. Then let its members join the remaining cluster with empty data directories." },
   "two-histories": { title: "Members have acknowledged different writes", advice: "Before anything else, back up the member that the alarm names, because it has writes that no other member has. On a server, run raft-server backup --to lost.backup --consistency stale with that member in --endpoints." },
   "write-undone": { title: "A write that may have been acknowledged was undone", advice: "Check whether anything relies on the effect of the skipped command. Then restart the member to clear the alarm." },
-  "RaftMemberIsDown": { title: "A member cannot be reached", advice: "Restart the member, or fix the network. The member catches up automatically. If its data directory is lost, replace the member with raft-server member replace. In a cluster of three, one more failure stops all writes." },
+  "RaftMemberIsDown": { title: "A member cannot be reached", advice: "Restart the member, or fix the network. The member catches up automatically. If its data directory is lost, replace the member with raft-server member replace. A cluster of three needs two members for writes." },
   "RaftClocksDiffer": { title: "Clocks differ", advice: "Synchronize the members' clocks, for example with NTP." },
   "RaftStoreNearlyFull": { title: "The store is full or nearly full", advice: "Delete keys, or raise the quota with a command such as raft-server settings quota=512MiB, if the members have enough memory. If a member has the alarm disk-full, free space on its disk instead." },
 };

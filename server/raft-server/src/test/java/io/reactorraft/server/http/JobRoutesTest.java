@@ -6,6 +6,7 @@ import io.reactorraft.coordination.proto.RunOutcome;
 import io.reactorraft.server.http.HttpFixture.Response;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -66,6 +67,17 @@ class JobRoutesTest {
         assertThat(orphan.path("owner").isNull()).isTrue();
         assertThat(orphan.at("/lastRun/outcome").asString()).isEqualTo("aborted");
         assertThat(orphan.has("openRun")).isFalse();
+    }
+
+    @Test
+    void aPlannedRetryIsListedUntilAPauseEndsIt() {
+        ScheduledJob job = new ScheduledJob(teams.http, "orders/a");
+        job.finish(job.begin(), RunOutcome.RUN_FAILED, "no paper");
+        job.planRetry(Instant.parse("2099-01-01T00:20:00Z"));
+        assertThat(get("orders", "/v1/jobs").findValuesAsString("nextRetry")).containsExactly("2099-01-01T00:20:00Z");
+
+        post("orders", "/v1/jobs/pause", "{'id':'orders/a'}");
+        assertThat(get("orders", "/v1/jobs").findValues("nextRetry")).isEmpty();
     }
 
     @Test

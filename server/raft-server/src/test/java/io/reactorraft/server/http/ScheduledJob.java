@@ -38,10 +38,15 @@ public final class ScheduledJob {
                         sessions.open(OWNER, Duration.ofMinutes(10)).block(SOON))
                 .number();
         long next = NEXT.toEpochMilli();
+        long now = requireNonNull(sessions.backend()
+                        .propose(Command.newBuilder().setJob(command()).build())
+                        .block(SOON))
+                .getJob()
+                .getTime();
         send(command()
                 .setDefine(JobDefine.newBuilder()
                         .setSchedule(schedule)
-                        .setSince(next)
+                        .setSince(now)
                         .setNext(next)));
         send(command().setLook(JobLook.newBuilder().setOwns(true)));
     }
@@ -64,6 +69,11 @@ public final class ScheduledJob {
                         .setFence(fence)
                         .setOutcome(outcome)
                         .setError(error)));
+    }
+
+    /** Tells the group when the failed run will be retried, as its owner does. */
+    public void planRetry(Instant time) {
+        send(command().setLook(JobLook.newBuilder().setOwns(true)).setRevision(time.toEpochMilli()));
     }
 
     void endOwner() {

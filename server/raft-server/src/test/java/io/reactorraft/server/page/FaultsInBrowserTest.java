@@ -360,6 +360,8 @@ class FaultsInBrowserTest extends InBrowser {
             browser.await("body:not(.old) #locks .rows", "billing/report");
             Flux.fromIterable(servers).skip(1).flatMap(Server::stop).blockLast(SOON);
             browser.await("#verdict", "No leader");
+            browser.await("#alarm-list", "A member cannot be reached");
+            assertThat(browser.text("main")).doesNotContain("one more");
             assertEverythingIsOld("n1 has not caught up with a leader");
             keepWindow("no-majority");
 

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -137,6 +138,7 @@ class ListsInBrowserTest extends InBrowser {
         }
         ScheduledJob late = new ScheduledJob(http, "shop/sendInvoices", "fixed delay of PT24H");
         late.finish(late.begin(), RunOutcome.RUN_FAILED, "the run took longer than its timeout of PT1M30S");
+        late.planRetry(Instant.parse("2099-06-15T12:00:00Z"));
         browser.resize(375, 800);
         browser.await("#jobs .note", "This shows 10 of 13.");
         browser.await("#sessions .note", "This shows 10 of 13.");
@@ -153,7 +155,7 @@ class ListsInBrowserTest extends InBrowser {
         browser.type("invoice");
         browser.await("#jobs .note", "This shows 1 of 13.");
         assertThat(browser.text("#jobs [data-label=Schedule]")).isEqualTo("fixed delay of 24 h");
-        assertThat(browser.text("#jobs .rows")).contains("its timeout of 1 min 30 s");
+        assertThat(browser.text("#jobs .rows")).contains("its timeout of 1 min 30 s", "retry on ", "Jun 2099");
     }
 
     @Test

@@ -163,6 +163,11 @@ final class JobPlan {
         return known.getNext() > moment.now ? known.getNext() : known.getSince();
     }
 
+    /** Returns when the failed last run is to be retried, or 0 if it is not. */
+    long plannedRetry(StoredJob known, Moment moment) {
+        return moment.hasRulesV3 && awaitsRetry(known, moment.now) ? retryTime(known, moment.now) : 0;
+    }
+
     /** Returns whether the job has retries, and so will need version 3 of the rules if a run fails. */
     boolean hasRetries() {
         return job.maxRetries() > 0;

@@ -34,6 +34,9 @@ final class JobRunner {
     /** How often a sleeping owner reads the job and the log's time again. */
     private static final Duration OWNER_POLL_INTERVAL = Duration.ofHours(1);
 
+    /** The same while a retry waits. Each poll tells its time, which a replica forgets at a restart. */
+    private static final Duration RETRY_POLL_INTERVAL = Duration.ofMinutes(1);
+
     /**
      * How often the other instances report that they still have the job. This is far below {@code JobMemory.EXPIRY}.
      */
@@ -90,6 +93,9 @@ final class JobRunner {
 
     /** Whether the job stood still at the last decision. Each standstill is logged once. */
     private boolean stoodStill;
+
+    /** The time of the retry that this owner waits for, or 0. Polls tell it to the group, for listings. */
+    private long plannedRetry;
 
     private int rulesRequests;
 
@@ -226,12 +232,17 @@ final class JobRunner {
         hasTakenOver = false;
         notifiedRevision = null;
         if (reply == null || isOutdated) {
-            ask(link.send(JobCommand.newBuilder().setLook(JobLook.newBuilder().setOwns(owns))), this::learn);
+            poll();
         } else if (known == null) {
             ask(link.send(past.create(plan, reply)), created -> dropLastReply());
         } else {
             decide(known, reply);
         }
+    }
+
+    private void poll() {
+        JobLook look = JobLook.newBuilder().setOwns(owns).build();
+        ask(link.send(JobCommand.newBuilder().setLook(look).setRevision(plannedRetry)), this::learn);
     }
 
     private void decide(StoredJob known, Reply reply) {
@@ -262,10 +273,15 @@ final class JobRunner {
             wantThirdRules(clock);
         }
         JobCommand.Builder command = plan.next(known, moment);
-        if (command == null) {
+        long toldRetry = plannedRetry;
+        plannedRetry = command == null ? plan.plannedRetry(known, moment) : 0;
+        if (plannedRetry != 0 && plannedRetry != toldRetry) {
+            dropLastReply();
+            poll();
+        } else if (command == null) {
             long millis = plan.wakeTime(known, moment) - moment.now();
-            long untilPoll = (lacksRules ? LONG_DELAY : OWNER_POLL_INTERVAL).toMillis()
-                    - (clock.logMillis() - clock.toldMillis());
+            Duration interval = plannedRetry == 0 ? OWNER_POLL_INTERVAL : RETRY_POLL_INTERVAL;
+            long untilPoll = (lacksRules ? LONG_DELAY : interval).toMillis() - (clock.logMillis() - clock.toldMillis());
             sleep(Duration.ofMillis(Math.min(millis, untilPoll)), untilPoll < millis);
         } else if (command.hasBegin()) {
             tryToRun(next -> next.start(known, () -> plan.next(known, moments.get())));

@@ -55,7 +55,7 @@ final class SessionExpiry {
     }
 
     /** The latest heartbeat of a session, and the silence after it that the log has noted. */
-    record Beat(long number, int sessionMillis, int silentMillis) {}
+    record Beat(long number, int sessionMillis, int silentMillis, boolean isRevoked) {}
 
     SessionExpiry(Group group, Workers workers, Duration sessionTime) {
         this.group = group;
@@ -82,8 +82,13 @@ final class SessionExpiry {
     private static Map<Long, Beat> beats(CoordinationState state) {
         Map<Long, Beat> beats = new HashMap<>();
         state.sessions()
-                .forEach((id, session) ->
-                        beats.put(id, new Beat(session.beat(), session.millis(), session.silentMillis())));
+                .forEach((id, session) -> beats.put(
+                        id,
+                        new Beat(
+                                session.beat(),
+                                session.millis(),
+                                session.silentMillis(),
+                                !state.owners().lives(id))));
         return beats;
     }
 
@@ -107,7 +112,9 @@ final class SessionExpiry {
         }
         long silent = now - seen.since;
         long time = TimeUnit.MILLISECONDS.toNanos(beat.sessionMillis);
-        if (silent >= MAX_SILENCE * time || (led && Math.min(silent, now - ledSince) >= time)) {
+        // A new leader gives a client time to reach it. That is of no use once a lock was freed, since no heartbeat
+        // counts any more.
+        if (silent >= (beat.isRevoked ? 1 : MAX_SILENCE) * time || (led && Math.min(silent, now - ledSince) >= time)) {
             propose(ending, id, Commands.end(id, beat.number));
         } else if (led && silent - Math.max(noted, seen.proposed) >= time / 2) {
             seen.proposed = silent; // version 1 notes nothing, and is not asked at every poll

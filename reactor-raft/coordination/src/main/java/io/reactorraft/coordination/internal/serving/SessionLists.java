@@ -93,10 +93,10 @@ public final class SessionLists {
     }
 
     /**
-     * The visible jobs behind the id {@code after} that the filter finds by their id or owner, in their order. An owner without a session is
-     * left out.
+     * The visible jobs behind the id {@code after} that the filter finds by their id or owner, in their order. An owner without a session
+     * is left out.
      */
-    public Mono<Page<StoredJob>> jobs(
+    public Mono<Page<ListedJob>> jobs(
             Predicate<String> visible, Filter filter, String after, int limit, Consistency consistency) {
         return group.read(consistency, state -> {
             Set<String> running = state.sessions().values().stream()
@@ -105,12 +105,13 @@ public final class SessionLists {
             List<StoredJob> all = state.jobs().all().values().stream()
                     .filter(job -> visible.test(job.getId()))
                     .toList();
-            Stream<StoredJob> jobs = all.stream()
+            Stream<ListedJob> jobs = all.stream()
                     .filter(job -> job.getId().compareTo(after) > 0)
                     .map(job -> running.contains(job.getOwner())
                             ? job
                             : job.toBuilder().clearOwner().build())
-                    .filter(job -> filter.finds(job.getId(), job.getOwner()));
+                    .filter(job -> filter.finds(job.getId(), job.getOwner()))
+                    .map(job -> new ListedJob(job, state.jobs().plannedRetry(job)));
             return page(jobs, all.size(), limit);
         });
     }
@@ -176,6 +177,13 @@ public final class SessionLists {
      * @param more whether the list goes on behind this page
      */
     public record Page<T>(List<T> items, int total, boolean more) {}
+
+    /**
+     * A job.
+     *
+     * @param retryMillis when its owner plans to retry the last run, or 0
+     */
+    public record ListedJob(StoredJob stored, long retryMillis) {}
 
     /**
      * A session that lives.

@@ -1,6 +1,7 @@
 package io.reactorraft.coordination.internal.state;
 
 import io.reactorraft.RaftException;
+import io.reactorraft.coordination.Job;
 import io.reactorraft.coordination.internal.rules.Limits;
 import io.reactorraft.coordination.internal.rules.Rules;
 import io.reactorraft.coordination.proto.JobBegin;
@@ -57,6 +58,12 @@ public final class JobMemory {
     private final FreedLocks freed = new FreedLocks();
     private final NavigableMap<String, StoredJob> jobs = new TreeMap<>();
 
+    /**
+     * When the owners plan to retry failed runs, by the ids of the jobs. Only the owner knows a job's retries. This is for
+     * listings alone, and no part of the replicated state: a replica that has missed the time learns it at the owner's next poll.
+     */
+    private final Map<String, Long> plannedRetries = new HashMap<>();
+
     /** The ids of the jobs with an open run, by the fencing token of the run's lock. */
     private final Map<Long, String> openRuns = new HashMap<>();
 
@@ -97,6 +104,15 @@ public final class JobMemory {
 
     FreedLocks freed() {
         return freed;
+    }
+
+    /** Returns when the job's owner plans to retry the last run, or 0 if this replica knows of no such plan. */
+    public long plannedRetry(StoredJob job) {
+        long time = plannedRetries.getOrDefault(job.getId(), 0L);
+        boolean holds = !job.hasOpen()
+                && JobRules.isRetriable(job, Job.MAX_RETRIES)
+                && time > job.getLast().getEnded();
+        return holds ? time : 0;
     }
 
     /** Returns all jobs by their ids. The map is not a copy. */
@@ -178,6 +194,9 @@ public final class JobMemory {
             // A poll keeps the revision, so that the polls of other instances do not outdate the owner's commands.
             StoredJob.Builder seen = before.toBuilder().setSeen(host.millis());
             restore((command.getLook().getOwns() ? seen.setOwner(command.getInstance()) : seen).build());
+            if (command.getLook().getOwns()) {
+                plannedRetries.put(command.getId(), command.getRevision());
+            }
             return true;
         }
         if (command.hasForget()) {
@@ -211,6 +230,7 @@ public final class JobMemory {
             return false;
         }
         jobs.remove(job.getId());
+        plannedRetries.remove(job.getId());
         host.jobChanged(job.getId());
         return true;
     }
@@ -304,6 +324,7 @@ public final class JobMemory {
         long limit = host.millis() - EXPIRY.toMillis();
         if (earliestSeen < limit) {
             jobs.values().removeIf(job -> job.getSeen() < limit && !job.hasOpen());
+            plannedRetries.keySet().retainAll(jobs.keySet());
             earliestSeen =
                     jobs.values().stream().mapToLong(StoredJob::getSeen).min().orElse(Long.MAX_VALUE);
         }
@@ -381,6 +402,7 @@ public final class JobMemory {
     void clear() {
         jobs.clear();
         openRuns.clear();
+        plannedRetries.clear();
         earliestSeen = Long.MAX_VALUE;
         restore(0, false);
     }

@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.reactorraft.coordination.Firing;
 import io.reactorraft.coordination.Job;
 import io.reactorraft.coordination.JobStatus;
+import io.reactorraft.coordination.internal.state.CoordinationState;
 import io.reactorraft.coordination.internal.state.JobRules;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.CancellationException;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
@@ -39,6 +41,33 @@ class JobRetryTest extends JobCases {
 
         assertThat(calls).containsExactly("a@0", "a@70", "a@70", "a@120");
         assertThat(times()).containsExactly(at(0), at(0), at(60), at(120));
+    }
+
+    @Test
+    void theGroupIsToldWhenARetryIsPlannedAndAReplicaThatMissedItLearnsIt() {
+        start("a", HOURLY.retries(1, seconds(1_200)));
+        passUntil(5);
+        CoordinationState replica = new CoordinationState();
+        world.group().log().forEach(replica::apply);
+        assertThat(plannedRetry(replica)).isBetween(at(1_200), at(1_201));
+
+        CoordinationState restarted = new CoordinationState();
+        restarted.restore(replica.snapshot()).block();
+        int applied = world.group().log().size();
+        passUntil(70);
+        world.group().log().stream().skip(applied).forEach(restarted::apply);
+        assertThat(plannedRetry(restarted)).isEqualTo(plannedRetry(replica));
+
+        applied = world.group().log().size();
+        passUntil(1_205);
+        world.group().log().stream().skip(applied).forEach(restarted::apply);
+        assertThat(calls).containsExactly("a@0", "a@1200");
+        assertThat(plannedRetry(restarted)).as("after the last retry").isEqualTo(Instant.EPOCH);
+    }
+
+    private static Instant plannedRetry(CoordinationState state) {
+        return Instant.ofEpochMilli(
+                state.jobs().plannedRetry(state.jobs().all().firstEntry().getValue()));
     }
 
     @Test

@@ -8,7 +8,9 @@ import io.reactorraft.coordination.internal.rules.Rules;
 import io.reactorraft.coordination.internal.state.Commands;
 import io.reactorraft.coordination.internal.state.CoordinationState;
 import io.reactorraft.coordination.internal.threads.Workers;
+import io.reactorraft.coordination.proto.Acquire;
 import io.reactorraft.coordination.proto.Command;
+import io.reactorraft.coordination.proto.Free;
 import io.reactorraft.coordination.proto.Result;
 import java.time.Duration;
 import java.time.Instant;
@@ -70,6 +72,24 @@ class SessionExpiryTest {
         });
 
         assertThat(ended).isBetween(30, 60);
+    }
+
+    @Test
+    void theSessionOfAFreedLockEndsAfterItsTimeWhileLeadersKeepChanging() {
+        int ended = secondsUntilTheEnd(second -> {
+            if (second == 1) {
+                Acquire.Builder acquire =
+                        Acquire.newBuilder().setName("lock").setSession(session).setRequest(1);
+                long fence =
+                        apply(Command.newBuilder().setAcquire(acquire).build()).getNumber();
+                apply(Command.newBuilder()
+                        .setFree(Free.newBuilder().setName("lock").setFence(fence))
+                        .build());
+            }
+            leader = second / 8 % MEMBERS;
+        });
+
+        assertThat(ended).isBetween(15, 17);
     }
 
     @Test
