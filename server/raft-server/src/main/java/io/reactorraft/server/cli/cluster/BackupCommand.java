@@ -61,7 +61,8 @@ public final class BackupCommand extends ClientCommand {
             names = "--keep",
             paramLabel = "COUNT",
             description = "Names the backup by its time, in the existing folder of --to, and keeps so many backups"
-                    + " there. Files with other names or with a time in the future are never deleted.")
+                    + " of this cluster there. Backups of other clusters, and files with other names or with a time in"
+                    + " the future, are never deleted.")
     private @Nullable Long keep;
 
     @Option(
@@ -102,7 +103,7 @@ public final class BackupCommand extends ClientCommand {
         try (BackupFolder folder = new BackupFolder(to, keep)) {
             Path file = folder.begin(Instant.now());
             BackupReader written = writeFile(file, folder.latestBytes());
-            folder.finish(file);
+            folder.finish(file, written.header(), root.err::println).forEach(old -> root.err.println("deleted " + old));
             return show(file, written);
         }
     }

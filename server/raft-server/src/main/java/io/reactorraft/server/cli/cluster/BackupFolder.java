@@ -1,9 +1,12 @@
 package io.reactorraft.server.cli.cluster;
 
+import io.reactorraft.coordination.internal.store.proto.BackupHeader;
+import io.reactorraft.server.backup.BackupReader;
 import io.reactorraft.server.cli.console.ExitCode;
 import io.reactorraft.server.cli.console.OwnerOnly;
 import io.reactorraft.server.cli.console.RequestFailedException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
@@ -16,10 +19,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * A folder with the latest backups, which are named by their time. Files with other names are left alone. The folder is locked
+ * A folder with the latest backups, which are named by their time. Files with other names, and backups of other clusters, are left alone. The folder is locked
  * against other commands until {@link #close}. Blocks; not thread-safe.
  */
 final class BackupFolder implements AutoCloseable {
@@ -53,7 +57,7 @@ final class BackupFolder implements AutoCloseable {
         if (!tryLock()) {
             throw new RequestFailedException(ExitCode.REFUSED, "another backup is being written into " + folder);
         }
-        remove(newestFirst(NAME + "\\.part").stream());
+        remove(newestFirst(NAME + "\\.part"));
         return folder.resolve("raft-" + TIME.format(now) + ".backup");
     }
 
@@ -72,18 +76,41 @@ final class BackupFolder implements AutoCloseable {
     }
 
     /**
-     * Removes the oldest backups once the name of the new one is durable. Backups with a later time, which a wrong clock has caused, are
-     * neither counted nor removed: it is not known which of the clocks was wrong.
+     * Removes the cluster's oldest backups once the name of the new one is durable, and returns them. Backups with a later time, which a
+     * wrong clock has caused, are neither counted nor removed: it is not known which of the clocks was wrong.
+     *
+     * @param notices is told if older files stay because they are not known to be of this cluster
      */
-    void finish(Path written) throws IOException {
+    List<Path> finish(Path written, BackupHeader header, Consumer<String> notices) throws IOException {
         if (folder.getFileSystem().supportedFileAttributeViews().contains("posix")) { // Windows opens no folder
             try (FileChannel names = FileChannel.open(folder.toAbsolutePath())) {
                 names.force(true);
             }
         }
-        remove(newestFirst(NAME).stream()
+        List<Path> older = newestFirst(NAME).stream()
                 .filter(each -> each.compareTo(written) < 0)
-                .skip(keep - 1));
+                .toList();
+        List<Path> own =
+                older.stream().filter(each -> isOfSameCluster(each, header)).toList();
+        if (own.size() < older.size()) {
+            notices.accept(
+                    "backups in " + folder + " that stay, because they are of another cluster or cannot be read: "
+                            + (older.size() - own.size()));
+        }
+        List<Path> surplus = own.stream().skip(keep - 1).toList();
+        remove(surplus);
+        return surplus;
+    }
+
+    /** The name is not enough: clusters may share it, and the backups of a cluster that was set up again empty must not displace the former's. */
+    private static boolean isOfSameCluster(Path file, BackupHeader header) {
+        try (InputStream in = Files.newInputStream(file)) {
+            BackupHeader found = new BackupReader(file.toString(), in).header();
+            return found.getClusterId().equals(header.getClusterId())
+                    && found.getHistoryId().equals(header.getHistoryId());
+        } catch (IOException _) {
+            return false;
+        }
     }
 
     private List<Path> newestFirst(String name) throws IOException {
@@ -94,8 +121,8 @@ final class BackupFolder implements AutoCloseable {
         }
     }
 
-    private static void remove(Stream<Path> files) throws IOException {
-        for (Path each : files.toList()) {
+    private static void remove(List<Path> files) throws IOException {
+        for (Path each : files) {
             Files.deleteIfExists(each);
         }
     }

@@ -3,14 +3,20 @@ package io.reactorraft.server.cli.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
+import io.reactorraft.coordination.internal.store.proto.BackupHeader;
 import io.reactorraft.server.access.SecurityFiles;
 import io.reactorraft.server.access.SecurityFiles.ClientTls;
+import io.reactorraft.server.backup.BackupReader;
+import io.reactorraft.server.backup.BackupStream;
 import io.reactorraft.server.cli.Ran;
 import io.reactorraft.server.cli.console.ExitCode;
 import io.reactorraft.server.member.FakeServers;
 import io.reactorraft.server.member.Server;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,6 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.yaml.snakeyaml.Yaml;
+import reactor.core.publisher.Flux;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
@@ -41,6 +48,7 @@ class ScheduledBackupsTest {
     private static Server server;
     private static String endpoint;
     private static Path client;
+    private static BackupHeader own;
 
     @TempDir
     Path backups;
@@ -57,6 +65,14 @@ class ScheduledBackupsTest {
         server = FakeServers.whole(new SecurityFiles(null, tls, certs.resolve("n1/tokens"), Set.of()));
         endpoint =
                 "https://" + Objects.requireNonNull(server.start().block(SOON)).http();
+        Path sample = directory.resolve("sample.backup");
+        Ran.at(
+                endpoint,
+                "backup",
+                "--to=" + sample,
+                "--profile=" + client.resolve("profile.yaml"),
+                "--token-file=" + client.resolve("read.token"));
+        own = new BackupReader("the sample", new ByteArrayInputStream(Files.readAllBytes(sample))).header();
     }
 
     @AfterAll
@@ -79,7 +95,15 @@ class ScheduledBackupsTest {
     }
 
     private Path old(int year, String suffix) throws IOException {
-        return Files.writeString(backups.resolve("raft-" + year + "0101T000000.000Z.backup" + suffix), "old");
+        return old(year, suffix, own);
+    }
+
+    private Path old(int year, String suffix, BackupHeader header) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        for (ByteBuffer piece : BackupStream.of(header, Flux.empty()).toIterable()) {
+            bytes.write(ByteString.copyFrom(piece).toByteArray());
+        }
+        return Files.write(backups.resolve("raft-" + year + "0101T000000.000Z.backup" + suffix), bytes.toByteArray());
     }
 
     private List<Path> files() throws IOException {
@@ -118,6 +142,19 @@ class ScheduledBackupsTest {
         old(2003, ".part");
         List<Path> expected = List.of(old(2002, ""), old(2000, ".gz"), written(unit(2, "1MiB")));
         assertThat(files()).hasSameElementsAs(expected);
+    }
+
+    @Test
+    void onlyBackupsOfThisClusterAreDeletedAndEachIsNamed() throws IOException {
+        Path otherName = old(2001, "", own.toBuilder().setClusterId("staging").build());
+        Path sameName = old(2002, "", own.toBuilder().setHistoryId("another").build());
+        Path unreadable = Files.writeString(old(2003, ""), "damaged");
+        Path deleted = old(2000, "");
+
+        Ran ran = unit(1, "1MiB");
+
+        assertThat(files()).containsExactlyInAnyOrder(otherName, sameName, unreadable, written(ran));
+        assertThat(ran.err()).contains("deleted " + deleted, "of another cluster or cannot be read: 3");
     }
 
     @Test
