@@ -13,13 +13,16 @@ import io.reactorraft.proto.EntryType;
 import io.reactorraft.proto.HardState;
 import io.reactorraft.proto.Member;
 import io.reactorraft.proto.MembershipChange;
+import io.reactorraft.proto.Payload;
 import io.reactorraft.proto.SnapshotMetadata;
 import io.reactorraft.replicated.Roster;
 import io.reactorraft.spi.LogStore;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
@@ -44,11 +47,17 @@ public final class ForcedNewCluster {
     private final NodeSettings settings;
     private final LogStore log;
     private final int stateMachine;
+    private final @Nullable ByteString command;
+    private final InstantSource clock;
 
-    ForcedNewCluster(NodeSettings settings, LogStore log, int stateMachine) {
+    /** {@code command}: see {@code BuiltInMachine.commandAfterForce}. */
+    ForcedNewCluster(
+            NodeSettings settings, LogStore log, int stateMachine, @Nullable ByteString command, InstantSource clock) {
         this.settings = settings;
         this.log = log;
         this.stateMachine = stateMachine;
+        this.command = command;
+        this.clock = clock;
     }
 
     /** Does it where it is asked for, here and at this very index; answers the group's generation, as the log has it then. */
@@ -140,7 +149,7 @@ public final class ForcedNewCluster {
             return Mono.empty();
         }
         LOG.warn("{} goes on with the forced new cluster at index {}", settings.logPrefix(), forced);
-        return log.append(group, before.toBuilder().setCommit(forced).build(), List.of());
+        return commit(forced, before);
     }
 
     private static boolean isOurs(Entry entry, Member self) {
@@ -157,11 +166,30 @@ public final class ForcedNewCluster {
         long term = Math.max(before.getTerm(), log.view(group).term(last)) + 1;
         HardState begun =
                 before.toBuilder().setTerm(term).setVote(settings.id()).build();
-        HardState done = begun.toBuilder().setCommit(last + 1).build();
         // In this order: a commit index without the entry would commit what the group may have replaced.
         return log.append(group, begun, List.of(entry(self, last + 1, term, generation, stateMachine)))
-                .then(Mono.defer(() -> log.append(group, done, List.of())))
+                .then(Mono.defer(() -> commit(last + 1, begun)))
                 .then(Mono.fromRunnable(report));
+    }
+
+    /** Commits the forced entry, once the state machine's command follows it. So no crash can leave a new cluster without that command. */
+    private Mono<Void> commit(long forced, HardState before) {
+        String group = settings.groupId();
+        LogView view = log.view(group);
+        if (command == null || view.lastIndex() > forced) {
+            return log.append(group, before.toBuilder().setCommit(forced).build(), List.of());
+        }
+        Payload payload = Payload.newBuilder()
+                .setTimeMillis(clock.millis())
+                .setBody(command)
+                .build();
+        Entry entry = Entry.newBuilder()
+                .setIndex(forced + 1)
+                .setTerm(view.term(forced))
+                .setData(payload.toByteString())
+                .build();
+        HardState done = before.toBuilder().setCommit(forced + 1).build();
+        return log.append(group, before, List.of(entry)).then(Mono.defer(() -> log.append(group, done, List.of())));
     }
 
     public static Entry entry(Member self, long index, long term, long generation, int stateMachine) {

@@ -30,6 +30,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
@@ -45,6 +46,7 @@ public final class NodeRecovery {
     private final NodeServices services;
     private final MemberDirectory members;
     private final int stateMachine;
+    private final @Nullable ByteString commandAfterForce;
     private final ByteString bootId;
     private final InstantSource clock;
     private final boolean isHosted;
@@ -55,11 +57,13 @@ public final class NodeRecovery {
     private volatile List<Entry> firstsOfTerms = List.of();
 
     /** {@code stateMachine}: see {@code Program.stateVersion}. */
-    public NodeRecovery(NodeContext node, MemberDirectory members, int stateMachine) {
+    public NodeRecovery(
+            NodeContext node, MemberDirectory members, int stateMachine, @Nullable ByteString commandAfterForce) {
         this.settings = node.settings();
         this.services = node.services();
         this.members = members;
         this.stateMachine = stateMachine;
+        this.commandAfterForce = commandAfterForce;
         this.bootId = node.bootId();
         this.clock = node.threads().wallClock();
         this.isHosted = node.share() != null;
@@ -263,7 +267,8 @@ public final class NodeRecovery {
         long last = lastIndex();
         return readFirstsOfTerms()
                 .flatMap(
-                        firsts -> new ForcedNewCluster(settings, services.log(), stateMachine).generation(self, firsts))
+                        firsts -> new ForcedNewCluster(settings, services.log(), stateMachine, commandAfterForce, clock)
+                                .generation(self, firsts))
                 .flatMap(generation -> lastIndex() == last
                         ? Mono.just(generation)
                         : readFirstsOfTerms().thenReturn(generation)) // a forced start has begun a term

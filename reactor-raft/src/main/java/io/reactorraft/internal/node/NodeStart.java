@@ -44,7 +44,10 @@ final class NodeStart<C, R> implements Disposable {
         this.node = parts.node();
         this.parts = parts;
         this.recovery = new NodeRecovery(
-                node, parts.directory(), parts.applier().view().program().stateVersion());
+                node,
+                parts.directory(),
+                parts.applier().view().program().stateVersion(),
+                parts.applier().machines().commandAfterForce());
         this.ticker = node.newTicker(this::tickIsDue);
     }
 

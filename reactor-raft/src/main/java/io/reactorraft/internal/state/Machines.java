@@ -1,5 +1,6 @@
 package io.reactorraft.internal.state;
 
+import com.google.protobuf.ByteString;
 import io.reactorraft.StateMachine;
 import io.reactorraft.codec.EvolvingCodec;
 import io.reactorraft.proto.Part;
@@ -230,5 +231,11 @@ public final class Machines<C, R> {
 
     public Stream<BuiltInMachine> builtIn() {
         return all().flatMap(part -> Stream.ofNullable(Wrapper.find(part.state(), BuiltInMachine.class)));
+    }
+
+    /** See {@link BuiltInMachine#commandAfterForce}. */
+    public @Nullable ByteString commandAfterForce() {
+        BuiltInMachine builtIn = Wrapper.find(own().state(), BuiltInMachine.class);
+        return builtIn == null ? null : builtIn.commandAfterForce();
     }
 }

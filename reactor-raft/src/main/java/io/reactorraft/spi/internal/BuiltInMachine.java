@@ -1,5 +1,8 @@
 package io.reactorraft.spi.internal;
 
+import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+
 /** What only this project's own state machines tell their node. Their codecs run no code of the application, so an event loop may call them. */
 public interface BuiltInMachine {
 
@@ -24,5 +27,13 @@ public interface BuiltInMachine {
      */
     default long awaitedIndex() {
         return 0;
+    }
+
+    /**
+     * Returns the encoded command that the survivor of a forced new cluster appends, before any client can write. Unlike {@code begunAnew},
+     * a command has a time, and leaves the replay of older logs as it was. Only the main state machine is asked. Any thread.
+     */
+    default @Nullable ByteString commandAfterForce() {
+        return null;
     }
 }
