@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,8 @@ class KeysInBackupsTest {
 
     @TempDir
     Path directory;
+
+    private final long startMicros = TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
 
     @Test
     void aRestoredBackupHasDeadlinesButNoSessionKeyAndNoCompactedValue() throws IOException {
@@ -107,6 +110,7 @@ class KeysInBackupsTest {
 
     /** Nothing is written here, so the new leader has to find the deadlines by itself. */
     private void assertOnlyDeadlinesAreLeft(KeyClient http, String deadline) throws IOException {
+        assertThat(http.revision()).as("the revision has leapt to the time").isBetween(startMicros, 1L << 53);
         assertThat(http.keys()).doesNotContain("registered");
         assertThat(http.read("long").header("Key-Expires-At")).isNotEmpty().isEqualTo(deadline);
         http.members().await("expiry", () -> http.read("short").status() == 404);

@@ -3,6 +3,7 @@ package io.reactorraft.server.access;
 import com.google.protobuf.ByteString;
 import io.reactorraft.coordination.internal.store.proto.Check;
 import io.reactorraft.coordination.internal.store.proto.KeyTransaction;
+import io.reactorraft.coordination.internal.store.proto.Step;
 import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.JobCommand;
 import io.reactorraft.coordination.proto.Query;
@@ -12,8 +13,18 @@ import java.util.stream.Stream;
 /**
  * A role that a request needs for a key, a name or a prefix. The methods list the needs of each kind of command and query. A kind that they
  * do not name needs its role for everything.
+ *
+ * @param isPrefix whether the request concerns all names that begin with {@code name}
  */
-public record Need(Role role, String name) {
+public record Need(Role role, String name, boolean isPrefix) {
+
+    Need(Role role, String name) {
+        this(role, name, false);
+    }
+
+    static List<Need> toReadAll(String prefix) {
+        return List.of(new Need(Role.READ, prefix, true));
+    }
 
     static List<Need> ofKeys(io.reactorraft.coordination.internal.store.proto.Command command) {
         return switch (command.getChangeCase()) {
@@ -28,7 +39,11 @@ public record Need(Role role, String name) {
     private static List<Need> of(KeyTransaction transaction) {
         return Stream.concat(
                         transaction.getChecksList().stream().map(check -> new Need(Role.READ, subject(check))),
-                        transaction.getStepsList().stream().map(step -> write(step.getKey())))
+                        transaction.getStepsList().stream()
+                                .map(step -> new Need(
+                                        Role.WRITE,
+                                        step.getKey().toStringUtf8(),
+                                        step.getKind() == Step.Kind.DELETE_PREFIX)))
                 .toList();
     }
 
@@ -66,10 +81,10 @@ public record Need(Role role, String name) {
         return switch (query.getSubjectCase()) {
             case SUBJECT_NOT_SET, SESSION, FREED -> List.of();
             case HOLDER -> one(Role.READ, query.getHolder().getName());
-            case INSTANCES -> one(Role.READ, query.getInstances().getPrefix());
+            case INSTANCES -> toReadAll(query.getInstances().getPrefix());
             case JOB -> one(Role.READ, query.getJob());
             case SURPLUS -> one(Role.READ, query.getSurplus());
-            case LIST -> one(Role.READ, query.getList().getPrefix());
+            case LIST -> toReadAll(query.getList().getPrefix());
         };
     }
 

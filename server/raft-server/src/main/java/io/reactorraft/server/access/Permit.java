@@ -44,9 +44,14 @@ public final class Permit {
         return caller;
     }
 
-    /** Refuses the request unless the caller has the role for this key, name or prefix. */
+    /** Refuses the request unless the caller has the role for this key or name. */
     public void require(Role role, String name) {
         require(List.of(new Need(role, name)));
+    }
+
+    /** Refuses the request unless the caller may read all keys that begin with this prefix. */
+    public void requireToReadAll(ByteString prefix) {
+        require(Need.toReadAll(prefix.toStringUtf8()));
     }
 
     /** Refuses the request unless the caller has all of these rights. */
@@ -56,7 +61,7 @@ public final class Permit {
     }
 
     private void check(Caller who, Need need) {
-        if (!who.rights().allow(need.role(), need.name())) {
+        if (!who.rights().allow(need)) {
             throw port.refuse(who, credentials, need, asked);
         }
     }
@@ -70,7 +75,7 @@ public final class Permit {
         if (text.equals(Key.UNUSED_PREFIX) && !sees(text)) {
             return NO_KEYS;
         }
-        require(Role.READ, text);
+        requireToReadAll(prefix);
         return prefix;
     }
 
@@ -106,6 +111,13 @@ public final class Permit {
     /** Counts and logs that the caller has asked for another caller's session, and returns the refusal. */
     public Problem refuseSession(String session) {
         return port.refuseSession(caller, credentials, session);
+    }
+
+    /** Refuses the request if another caller has opened its writer. A writer without a known opener, 0, is protected by its random id alone. */
+    public void requireWriter(long opener) {
+        if (opener != 0 && opener != caller.id()) {
+            throw port.refuseWriter(caller, credentials);
+        }
     }
 
     /**

@@ -73,7 +73,10 @@ public final class PortAccess {
             return Problem.of(ProblemType.FORBIDDEN, "this caller may not do that");
         }
         String lack = " has no prefix that gives it the role " + needed + " for "
-                + (need.name().isEmpty() ? "everything" : "'" + SettingText.excerpt(need.name(), MAX_SHOWN_NAME) + "'");
+                + (need.name().isEmpty()
+                        ? "everything"
+                        : (need.isPrefix() ? "all that begins with '" : "'")
+                                + SettingText.excerpt(need.name(), MAX_SHOWN_NAME) + "'");
         access.refused(port, "forbidden", claim.from(), caller.name() + lack + ", in " + asked);
         return Problem.of(ProblemType.FORBIDDEN, "this caller" + lack);
     }
@@ -97,6 +100,15 @@ public final class PortAccess {
                         + (caller.rights().allowEverywhere(Role.WRITE)
                                 ? "only the role admin may use it"
                                 : "a caller with prefixes has only its own sessions"));
+    }
+
+    /** For this caller the writer has ended. So a client whose token has got another name opens a new writer, and continues. */
+    Problem refuseWriter(Caller caller, ClientCredentials claim) {
+        access.refused(port, "forbidden", claim.from(), caller.name() + " may not use another caller's writer");
+        return Problem.at(
+                ProblemType.WRITER_ENDED,
+                "writer",
+                "another caller has opened the writer, so nothing was changed now: open another writer");
     }
 
     /** Whether {@link #identify} would answer. */

@@ -13,8 +13,25 @@ public record Rights(List<Grant> grants) {
     /** The prefix of every key and name. A role for this prefix also holds for the cluster itself. */
     static final String EVERYTHING = "";
 
-    /** A role for the keys and names that begin with the prefix. */
-    public record Grant(Role role, String prefix) {}
+    /**
+     * A role for the keys and names that begin with the prefix.
+     *
+     * @param prefix is empty, or ends with a slash
+     * @param coversFolderName whether the role also holds for the one name that is the prefix without its slash
+     */
+    public record Grant(Role role, String prefix, boolean coversFolderName) {
+
+        Grant(Role role, String prefix) {
+            this(role, prefix, false);
+        }
+
+        /** As a prefix, the folder's name is not covered: {@code orders} would reach {@code orders-archive}. */
+        private boolean covers(Need need) {
+            return role.allows(need.role())
+                    && (need.name().startsWith(prefix)
+                            || (coversFolderName && !need.isPrefix() && prefix.equals(need.name() + "/")));
+        }
+    }
 
     public Rights {
         grants = List.copyOf(grants);
@@ -24,10 +41,14 @@ public record Rights(List<Grant> grants) {
         return new Rights(List.of(new Grant(role, EVERYTHING)));
     }
 
-    /** Whether the caller has the role for this name, and therefore for every name that begins with it. */
+    /** Whether the caller has the role for this one name. */
     boolean allow(Role needed, String name) {
+        return allow(new Need(needed, name));
+    }
+
+    boolean allow(Need need) {
         for (Grant grant : grants) {
-            if (grant.role().allows(needed) && name.startsWith(grant.prefix())) {
+            if (grant.covers(need)) {
                 return true;
             }
         }

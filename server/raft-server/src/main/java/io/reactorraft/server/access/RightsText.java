@@ -25,6 +25,8 @@ final class RightsText {
     private static final Pattern FURTHER_ROLE = Pattern.compile("(?<![\\w:-])(read|write|admin):");
     private static final Pattern PART_OF_RIGHTS = Pattern.compile("^[:,]|^[^#]*(/|" + FURTHER_ROLE + ")");
 
+    private static final Pattern UNFINISHED_NAME = Pattern.compile("\\p{Punct}/$");
+
     private RightsText() {}
 
     /** The role that the word names, or null if the word is no plain role. */
@@ -36,7 +38,7 @@ final class RightsText {
      * Reads the word, or throws an {@link IllegalArgumentException} that says what is wrong.
      *
      * @param name the rest of the line
-     * @param warnings is told if the line is valid, but may grant more than its author meant
+     * @param warnings is told if the line is valid, but may grant less than its author meant
      */
     static Rights read(String word, String name, Consumer<String> warnings) {
         boolean nameLooksLikeRights = PART_OF_RIGHTS.matcher(appearance(name)).find();
@@ -65,9 +67,10 @@ final class RightsText {
         for (String part : parts) {
             String place = "prefix " + (grants.size() + 1);
             Rights.Grant grant = grant(place, SettingText.clean(part));
-            if (!grant.prefix().isEmpty() && !grant.prefix().endsWith("/")) {
-                warnings.accept(place + " does not end with a slash, so it also covers longer names,"
-                        + " as orders covers orders-archive");
+            if (grant.coversFolderName()
+                    && UNFINISHED_NAME.matcher(grant.prefix()).find()) {
+                warnings.accept(place + " looks like the beginning of a name, but covers whole segments only:"
+                        + " orders- does not cover orders-archive");
             }
             grants.add(grant);
         }
@@ -93,7 +96,7 @@ final class RightsText {
         if (fault != null) {
             throw new IllegalArgumentException(place + " " + fault);
         }
-        return new Rights.Grant(role, prefix);
+        return prefix.endsWith("/") ? new Rights.Grant(role, prefix) : new Rights.Grant(role, prefix + "/", true);
     }
 
     /** The text as a reader sees it, so that a role in full-width characters is refused, and not taken for a name or a prefix. */
@@ -106,7 +109,7 @@ final class RightsText {
             return "is missing. Give each role a prefix, or * for all keys, " + EXAMPLE;
         }
         if (prefix.contains("*")) {
-            return "has a *, but a prefix is no pattern. It covers all that begins with it, " + EXAMPLE;
+            return "has a *, but a prefix is no pattern. It covers all that is below it, " + EXAMPLE;
         }
         if (FURTHER_ROLE.matcher(appearance(prefix)).find()) {
             return "has a further role in it. Separate the roles with commas, " + EXAMPLE;

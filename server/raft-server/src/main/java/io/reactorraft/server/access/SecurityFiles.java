@@ -32,7 +32,7 @@ public record SecurityFiles(
     /**
      * Reads all files as a server would, and may block. Fails if the server, or those that connect to it, would not accept the files.
      *
-     * @return warnings about lines of tokens that may grant more than their author meant
+     * @return warnings about lines of tokens that may grant less than their author meant
      */
     public List<String> check() throws IOException {
         if (peers != null) {

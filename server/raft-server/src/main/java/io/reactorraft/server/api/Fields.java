@@ -1,6 +1,5 @@
 package io.reactorraft.server.api;
 
-import io.reactorraft.server.text.Base64Text;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -29,9 +28,9 @@ public class Fields {
         return where + name;
     }
 
-    /** A problem with this object as a whole, which is an element of an array. */
+    /** A problem with this object as a whole. */
     Problem invalid(String detail) {
-        return Problem.invalid(where.substring(0, where.length() - 1), detail);
+        return Problem.invalid(where.isEmpty() ? "data" : where.substring(0, where.length() - 1), detail);
     }
 
     boolean has(String name) {
@@ -40,10 +39,6 @@ public class Fields {
 
     boolean isText(String name) {
         return data.path(name).isString();
-    }
-
-    boolean looksLikePlainText(String name) {
-        return isText(name) && Base64Text.looksPlain(data.path(name).asString());
     }
 
     boolean requiredFlag(String name) {
@@ -148,7 +143,9 @@ public class Fields {
             }
             return Base64.getDecoder().decode(text);
         } catch (IllegalArgumentException notBase64) {
-            throw Problem.invalid(where + name, "must be base64");
+            throw Problem.invalid(
+                    where + name,
+                    "must be base64" + (name.equals("value") ? "; plain text belongs in the field text" : ""));
         }
     }
 }

@@ -1,11 +1,15 @@
 package io.reactorraft.server.api;
 
+import io.reactorraft.Consistency;
 import io.reactorraft.coordination.internal.store.Commands;
 import io.reactorraft.coordination.internal.store.proto.Command;
 import io.reactorraft.coordination.internal.store.proto.Result;
 import io.reactorraft.spi.internal.RaftSchedulers;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.Objects;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import reactor.core.publisher.Mono;
 
 /** Writers, whose numbered changes are made once however often they are sent, and to whichever member. */
@@ -18,16 +22,42 @@ public final class NumberedWrites {
 
     private NumberedWrites() {}
 
-    /** Answers the id of a new writer. No route lists the ids, so a client cannot use or end another's writer. */
-    public static Mono<Long> open(Replica replica, Duration timeout) {
+    /** Answers the id of a new writer, which only this caller may use. The member knows the writer by then, so its writes need no read. */
+    public static Mono<Long> open(Replica replica, long caller, Duration timeout) {
         return Mono.fromSupplier(() -> RANDOM.nextLong(1, ID_BOUND))
                 .subscribeOn(RaftSchedulers.blocking()) // it reads a device
-                .flatMap(writer ->
-                        change(replica, Commands.openWriter(writer), timeout).thenReturn(writer));
+                .flatMap(writer -> propose(replica, Commands.openWriter(writer, caller), timeout)
+                        .then(opener(replica, writer, timeout))
+                        .thenReturn(writer));
+    }
+
+    /**
+     * Makes a numbered write, or closes a writer.
+     *
+     * @param check is given the id of the writer's opener, and throws if the caller may not use the writer
+     */
+    public static Mono<Result> change(Replica replica, Command command, LongConsumer check, Duration timeout) {
+        long writer = command.hasNumbered() ? command.getNumbered().getWriter() : command.getCloseWriter();
+        return opener(replica, writer, timeout).flatMap(opener -> {
+            check.accept(opener);
+            return propose(replica, command, timeout);
+        });
+    }
+
+    /** The opener never changes, so this may precede a change. It is 0 for a writer that has ended, whose writes the store refuses. */
+    private static Mono<Long> opener(Replica replica, long writer, Duration timeout) {
+        Supplier<Long> current =
+                () -> Objects.requireNonNullElse(replica.store().openerOf(writer), 0L);
+        return Mono.defer(() -> Mono.justOrEmpty(replica.store().openerOf(writer)))
+                .switchIfEmpty(Mono.defer(() -> LockAnswers.within( // this member may lag
+                                timeout,
+                                replica.node().read(Consistency.LINEARIZABLE, current),
+                                "the read of the writer"))
+                        .onErrorMap(error -> Problems.of(error, false)));
     }
 
     /** As {@link Operations#change}, once all members know writers. */
-    public static Mono<Result> change(Replica replica, Command command, Duration timeout) {
+    private static Mono<Result> propose(Replica replica, Command command, Duration timeout) {
         return replica.requireClientCommands("numbered writes", timeout)
                 .then(Operations.change(replica, command, timeout));
     }

@@ -88,9 +88,13 @@ public final class RequestGate {
         return Mono.defer(() -> closed == null ? opened.asMono() : Mono.empty());
     }
 
-    /** As {@link #opened}, but a long recovery ends the watch, so that its client asks another member. */
+    /**
+     * As {@link #opened}, but a long recovery ends the watch, so that its client asks another member. After a restore, it also waits for the
+     * leap of the revision, which would end the watch.
+     */
     public Mono<Replica> openedForAWatch() {
-        return opened().timeout(
+        return opened().delayUntil(running -> running.store().awaitsLeap() ? firstLeader.asMono() : Mono.empty())
+                .timeout(
                         MAX_STALE_WATCH,
                         Mono.error(() -> Problem.noLeader(
                                 "this member still recovers its log, so the watch is not current", null)));

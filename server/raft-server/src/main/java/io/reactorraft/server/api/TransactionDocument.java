@@ -10,6 +10,7 @@ import io.reactorraft.coordination.internal.store.proto.Check;
 import io.reactorraft.coordination.internal.store.proto.Command;
 import io.reactorraft.coordination.internal.store.proto.KeyTransaction;
 import io.reactorraft.coordination.internal.store.proto.Step;
+import io.reactorraft.server.text.Base64Text;
 import io.reactorraft.server.text.Durations;
 import io.reactorraft.server.text.SettingText;
 import java.util.List;
@@ -21,7 +22,7 @@ public final class TransactionDocument {
     /** Bytes of a document over HTTP: enough for the largest transaction in base64. */
     public static final int MAX_BYTES = 2 << 20;
 
-    private static final Set<String> OF_A_PUT = Set.of("put", "value", "text", "ttl", "session");
+    private static final Set<String> OF_A_PUT = Set.of("put", "value", "text", "base64", "ttl", "session");
 
     private TransactionDocument() {}
 
@@ -33,7 +34,8 @@ public final class TransactionDocument {
         KeyTransaction.Builder builder = KeyTransaction.newBuilder();
         document.objects("if", Transactions.MAX_CONDITIONS, "conditions")
                 .forEach(each -> builder.addChecks(check(each)));
-        document.objects("then", Transactions.MAX_CHANGES, "changes").forEach(each -> builder.addSteps(step(each)));
+        document.objects("then", Transactions.MAX_CHANGES, "changes")
+                .forEach(each -> builder.addSteps(step(each, document)));
         KeyTransaction transaction = Transactions.build(builder);
         String excess = Transactions.excess(transaction);
         if (excess != null) {
@@ -95,11 +97,11 @@ public final class TransactionDocument {
         return Transactions.held(name, check.requiredNumber("fence", 1));
     }
 
-    private static Step.Builder step(Fields step) {
+    private static Step.Builder step(Fields step, Fields document) {
         String kind = kindOf(step, List.of("put", "delete", "deletePrefix"));
         step.only(kind.equals("put") ? OF_A_PUT : Set.of(kind));
         return switch (kind) {
-            case "put" -> withLifetime(Transactions.put(key(step, kind), value(step)), step);
+            case "put" -> withLifetime(Transactions.put(key(step, kind), value(step, document)), step);
             case "delete" -> Transactions.delete(key(step, kind));
             default -> Transactions.deletePrefix(prefix(step, kind));
         };
@@ -114,14 +116,22 @@ public final class TransactionDocument {
         return prefix;
     }
 
-    private static ByteString value(Fields put) {
-        if (kindOf(put, List.of("value", "text")).equals("value")) {
-            // Without padding, most plain words and numbers would pass for base64.
-            if (put.isText("value") && put.requiredText("value").length() % 4 != 0) {
+    /**
+     * Reads the value of a put from one of its three fields.
+     *
+     * @param document the whole request, which may be the put itself
+     */
+    public static ByteString value(Fields put, Fields document) {
+        String kind = kindOf(put, List.of("text", "base64", "value"));
+        if (!kind.equals("text")) {
+            ByteString bytes = UnsafeByteOperations.unsafeWrap(put.bytes(kind, Commands.MAX_VALUE_BYTES));
+            if (kind.equals("value") && put.isText(kind) && mayBePlain(put.requiredText(kind), bytes, document)) {
                 throw Problem.invalid(
-                        put.path("value"), "must be base64 with padding; plain text belongs in the field text");
+                        put.path(kind),
+                        "is read as base64, but may be plain text: plain text belongs in the field text, and encoded"
+                                + " bytes in the field base64");
             }
-            return UnsafeByteOperations.unsafeWrap(put.bytes("value", Commands.MAX_VALUE_BYTES));
+            return bytes;
         }
         ByteString text = ByteString.copyFromUtf8(put.requiredText("text"));
         if (text.size() > Commands.MAX_VALUE_BYTES) {
@@ -131,6 +141,11 @@ public final class TransactionDocument {
                     "a value has at most " + Commands.MAX_VALUE_BYTES + " bytes");
         }
         return text;
+    }
+
+    /** A numbered write comes from a client library, which encodes whatever bytes it is given, with padding. */
+    private static boolean mayBePlain(String base64, ByteString decoded, Fields document) {
+        return document.has("writer") ? base64.length() % 4 != 0 : !Base64Text.isEncodedText(base64, decoded);
     }
 
     private static Step.Builder withLifetime(Step.Builder put, Fields options) {

@@ -19,7 +19,6 @@ import io.reactorraft.server.api.ProblemType;
 import io.reactorraft.server.api.Replica;
 import io.reactorraft.server.api.RequestGate;
 import io.reactorraft.server.api.TransactionDocument;
-import io.reactorraft.server.api.Warnings;
 import io.reactorraft.server.http.Route.Trait;
 import java.time.Instant;
 import java.util.List;
@@ -134,8 +133,7 @@ record KeyValueRoutes(RequestGate gate, PortAccess portAccess) {
         String idempotencyKey = idempotencyKey(exchange);
         return JsonBody.read(exchange, "the document of a transaction", TransactionDocument.MAX_BYTES)
                 .flatMap(body -> change(replica, Operations.once(idempotencyKey, transaction(body)), exchange)
-                        .map(Documents::transaction)
-                        .map(Warnings.ofTransaction(new Fields(body))::addTo))
+                        .map(Documents::transaction))
                 .map(Answer::json);
     }
 

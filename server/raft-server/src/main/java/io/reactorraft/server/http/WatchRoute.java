@@ -3,7 +3,6 @@ package io.reactorraft.server.http;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.reactorraft.coordination.internal.store.Change;
-import io.reactorraft.server.access.Role;
 import io.reactorraft.server.api.Documents;
 import io.reactorraft.server.api.Json;
 import io.reactorraft.server.api.Operations;
@@ -35,7 +34,7 @@ record WatchRoute(RequestGate gate, EventStream.Settings streams) {
     private Mono<? extends Reply> get(Exchange exchange) {
         Query query = exchange.parameters("prefix", "from");
         ByteString prefix = Operations.prefix(query.one("prefix"));
-        exchange.permit().require(Role.READ, prefix.toStringUtf8());
+        exchange.permit().requireToReadAll(prefix);
         Long asked = query.number("from", 1);
         Long last = lastEventId(exchange);
         long from = last != null ? last + 1 : asked != null ? asked : 0;

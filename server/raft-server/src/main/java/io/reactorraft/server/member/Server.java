@@ -147,8 +147,7 @@ public final class Server {
                                         Commands.expire(),
                                         config.timing().requestTimeout()))
                                 .map(Result::getDeleted));
-        checks.add(replica.node()
-                .readIndex(Consistency.LINEARIZABLE)
+        checks.add(catchUp(replica.node())
                 .retryWhen(Retry.fixedDelay(Long.MAX_VALUE, CATCH_UP))
                 .subscribe(index -> gate.caughtUp()));
         checks.add(new WatchCheck(replica.node().readIndex(Consistency.LINEARIZABLE), watches, background)
@@ -158,6 +157,13 @@ public final class Server {
         checks.add(MemoryCheck.run(store, background).subscribe());
         checks.add(CertificateExpiry.watch(config.ports().security(), metrics.security()::expires)
                 .subscribe());
+    }
+
+    /** A restored store leaps at its first command, which ends all watches. So it gets a harmless command before the member is ready. */
+    private Mono<Long> catchUp(RaftNode<Command, Result> started) {
+        Mono<Long> read = started.readIndex(Consistency.LINEARIZABLE);
+        return read.flatMap(
+                index -> store.awaitsLeap() ? started.propose(Commands.expire()).then(read) : Mono.just(index));
     }
 
     private Mono<Void> openMetrics() {

@@ -1,7 +1,6 @@
 package io.reactorraft.server.rsocket;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
 import io.reactorraft.coordination.internal.store.Commands;
 import io.reactorraft.coordination.internal.store.Key;
 import io.reactorraft.coordination.internal.store.Versioned;
@@ -18,7 +17,6 @@ import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.api.Replica;
 import io.reactorraft.server.api.RequestGate;
 import io.reactorraft.server.api.TransactionDocument;
-import io.reactorraft.server.api.Warnings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -36,8 +34,8 @@ record KeyRoutes(RequestGate gate, Duration timeout, Routes.Client client) {
     /** Java clients read this key to learn whether a member answers. It has no value for a caller who may not read it. */
     private static final String PROBED_KEY = "reactor-raft/probe";
 
-    private static final Set<String> OF_A_PUT =
-            fieldsOfAWrite("key", "value", "ifMatch", "ifNoneMatch", "ttl", "session", "secret", "lock", "fence");
+    private static final Set<String> OF_A_PUT = fieldsOfAWrite(
+            "key", "value", "text", "base64", "ifMatch", "ifNoneMatch", "ttl", "session", "secret", "lock", "fence");
     private static final Set<String> OF_A_DELETE = fieldsOfAWrite("key", "ifMatch", "lock", "fence");
     private static final Set<String> OF_A_TRANSACTION = fieldsOfAWrite("if", "then", "secret");
 
@@ -99,7 +97,7 @@ record KeyRoutes(RequestGate gate, Duration timeout, Routes.Client client) {
     private Mono<ObjectNode> put(Request request) {
         Replica replica = gate.pass();
         request.only(OF_A_PUT);
-        ByteString value = UnsafeByteOperations.unsafeWrap(request.bytes("value", Commands.MAX_VALUE_BYTES));
+        ByteString value = TransactionDocument.value(request, request);
         Command put = Commands.put(key(request), value, condition(request));
         return write(replica, request, TransactionDocument.withOptions(put, request))
                 .onErrorMap(Problem.class, Problem::ofSingleWrite)
@@ -118,9 +116,7 @@ record KeyRoutes(RequestGate gate, Duration timeout, Routes.Client client) {
     private Mono<ObjectNode> transact(Request request) {
         Replica replica = gate.pass();
         request.only(OF_A_TRANSACTION);
-        return write(replica, request, TransactionDocument.read(request))
-                .map(Documents::transaction)
-                .map(Warnings.ofTransaction(request)::addTo);
+        return write(replica, request, TransactionDocument.read(request)).map(Documents::transaction);
     }
 
     private Mono<byte[]> compact(Call call) {
@@ -170,13 +166,16 @@ record KeyRoutes(RequestGate gate, Duration timeout, Routes.Client client) {
             throw Problem.invalid("settled", "must be below number");
         }
         return NumberedWrites.change(
-                replica, Commands.numbered(writer, number, settled == null ? 0 : settled, change), timeout);
+                replica,
+                Commands.numbered(writer, number, settled == null ? 0 : settled, change),
+                request.permit()::requireWriter,
+                timeout);
     }
 
     private Mono<ObjectNode> openWriter(Request request) {
         Replica replica = gate.pass();
         request.only(Set.of());
-        return NumberedWrites.open(replica, timeout)
+        return NumberedWrites.open(replica, request.permit().caller().id(), timeout)
                 .map(writer -> Json.object().put("writer", writer).put("window", Commands.WRITER_WINDOW));
     }
 
@@ -184,7 +183,7 @@ record KeyRoutes(RequestGate gate, Duration timeout, Routes.Client client) {
         Replica replica = gate.pass();
         request.only(Set.of("writer"));
         long writer = request.requiredNumber("writer", 1);
-        return NumberedWrites.change(replica, Commands.closeWriter(writer), timeout)
+        return NumberedWrites.change(replica, Commands.closeWriter(writer), request.permit()::requireWriter, timeout)
                 .map(closed -> Json.object().put("writer", writer));
     }
 

@@ -2,7 +2,6 @@ package io.reactorraft.server.rsocket;
 
 import com.google.protobuf.ByteString;
 import io.reactorraft.server.access.Reach;
-import io.reactorraft.server.access.Role;
 import io.reactorraft.server.api.ConnectionLimit;
 import io.reactorraft.server.api.Documents;
 import io.reactorraft.server.api.Json;
@@ -47,7 +46,7 @@ record WatchRoute(RequestGate gate, Routes.Client client) {
         long from = asked == null ? 0 : asked;
         Long batch = request.number("batch", 1);
         ByteString prefix = Operations.prefix(request.text("prefix"));
-        request.permit().require(Role.READ, prefix.toStringUtf8());
+        request.permit().requireToReadAll(prefix);
         Object address = ConnectionLimit.client(client.connection().remoteAddress());
         Flux<WatchEvent> events = gate.openedForAWatch()
                 .flatMapMany(replica -> Operations.checkWatch(replica, from, address)

@@ -10,10 +10,10 @@
  *   <li>{@code kv.get}: {@code {"key","consistency","revision"}}. For an expiring key, the response has {@code
  *       expiresAt} or {@code session}.
  *   <li>{@code kv.put}: {@code {"key","value","ifMatch","ifNoneMatch","ttl","session","secret","lock","fence",
- *       "idempotencyKey","writer","number","settled"}}. {@code ifMatch} is a revision.
+ *       "idempotencyKey","writer","number","settled"}}. {@code ifMatch} is a revision. As in a transaction, {@code
+ *       text} or {@code base64} can take the place of {@code value}.
  *   <li>{@code kv.delete}: {@code {"key","ifMatch","lock","fence","idempotencyKey","writer","number","settled"}}
- *   <li>{@code kv.transaction}: {@code {"if","then","secret","idempotencyKey","writer","number","settled"}}. The
- *       response has {@code warnings}, as over HTTP.
+ *   <li>{@code kv.transaction}: {@code {"if","then","secret","idempotencyKey","writer","number","settled"}}
  *   <li>{@code kv.compact}: {@code {"revision"}}
  *   <li>{@code kv.range}: {@code {"prefix","after","limit","revision","consistency"}}. The response is the same as for
  *       {@code GET /v1/kv}.
@@ -45,7 +45,8 @@
  *
  * <ul>
  *   <li>Data is encoded as CBOR if the connection was set up with {@code application/cbor}, which is Spring Boot's
- *       default. Otherwise it is encoded as JSON. A value is a byte string in CBOR, and a base64 string in JSON. A JSON
+ *       default. Otherwise it is encoded as JSON. A value is a byte string in CBOR, and a base64 string in JSON. As over
+ *       HTTP, a string in {@code value} is rejected if it may be plain text, unless the write is numbered. A JSON
  *       request always gets a JSON response, even on a CBOR connection. Other formats are rejected.
  *   <li>Send the route in composite metadata. If the metadata type is {@code message/x.rsocket.routing.v0} or {@code
  *       text/plain}, send the route as the only metadata.
@@ -78,6 +79,8 @@
  *       results up to that number, and rejects duplicates of those writes that arrive late. A write's number may be at
  *       most 16,384 higher than {@code settled}.
  * </ol>
+ *
+ * <p>Only the caller that has opened a writer may use or close it. Any other caller gets {@code 410 writer-ended}.
  *
  * <p>The id that {@code writer.open} returns does not expire with time. If the store has more than 20,000 writers or
  * 100,000 stored results, it closes the least recently used writer. Later writes with that writer's id return {@code

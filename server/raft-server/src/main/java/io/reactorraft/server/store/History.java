@@ -113,15 +113,12 @@ final class History implements KeyTable.Journal {
         bytes = 0;
     }
 
-    /** Advances the revision without any changes. The history must be empty. */
-    void skip(long revisions) {
-        if (size() > 0) {
-            throw new IllegalStateException(size() + " changes are kept");
-        }
-        long further = last + revisions; // nothing is kept, so both stand at the same revision
-        compacted = further;
-        last = further;
-        added = further;
+    /** Forgets all changes, and advances to this later revision. */
+    void leapTo(long revision) {
+        compact(last);
+        compacted = revision;
+        last = revision;
+        added = revision;
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.reactorraft.Committed;
 import io.reactorraft.StateMachine;
 import io.reactorraft.coordination.internal.serving.ServedState;
 import io.reactorraft.coordination.internal.store.KeyTable;
+import io.reactorraft.coordination.internal.store.Leaps;
 import io.reactorraft.coordination.internal.store.Owners;
 import io.reactorraft.coordination.internal.store.SortedTree;
 import io.reactorraft.coordination.internal.store.StoreView;
@@ -17,6 +18,7 @@ import io.reactorraft.coordination.internal.store.Versioned;
 import io.reactorraft.coordination.internal.store.proto.Command;
 import io.reactorraft.coordination.internal.store.proto.HashReports;
 import io.reactorraft.coordination.internal.store.proto.KeyTransaction;
+import io.reactorraft.coordination.internal.store.proto.Leap;
 import io.reactorraft.coordination.internal.store.proto.Result;
 import io.reactorraft.coordination.internal.store.proto.Result.Outcome;
 import io.reactorraft.coordination.internal.store.proto.Settings;
@@ -30,6 +32,7 @@ import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -56,6 +59,7 @@ public final class KeyValueStore implements StateMachine<Command, Result>, Built
     private volatile Settings settings = StoreSettings.AT_FIRST;
     private volatile Runnable listener = () -> {};
     private volatile Owners owners = Owners.NONE;
+    private volatile boolean awaitsLeap;
 
     /**
      * Sets the listener that is called on the apply thread when the {@link #history} has advanced. The listener must be
@@ -162,6 +166,11 @@ public final class KeyValueStore implements StateMachine<Command, Result>, Built
         return writers.size();
     }
 
+    /** The id of the caller that has opened the writer, 0 if that is not known, or null if this replica has no such writer. Any thread. */
+    public @Nullable Long openerOf(long writer) {
+        return writers.openerOf(writer);
+    }
+
     @Override
     public long stateHash(int version) {
         return hash();
@@ -194,13 +203,17 @@ public final class KeyValueStore implements StateMachine<Command, Result>, Built
     public Result apply(Committed<Command> entry) {
         long now = entry.time().toEpochMilli();
         idempotency.forget(now, settings.getIdempotencyWindowMillis());
+        if (awaitsLeap) {
+            leap(entry.time());
+            changed();
+        }
         Command command = entry.command();
         return switch (command.getChangeCase()) {
             case PUT, DELETE, TRANSACTION ->
                 command.getIdempotencyKey().isEmpty() ? change(entry, command) : once(entry, now);
             case NUMBERED -> writers.once(command.getNumbered(), change -> change(entry, change));
             case OPEN_WRITER -> {
-                writers.open(command.getOpenWriter());
+                writers.open(command.getOpenWriter(), command.getOpener());
                 yield done(entry).build();
             }
             case CLOSE_WRITER -> {
@@ -217,6 +230,7 @@ public final class KeyValueStore implements StateMachine<Command, Result>, Built
                 history.compact(command.getCompact().getRevision());
                 yield done(entry).setRevision(history.compacted()).build();
             }
+            case LEAP -> leapAfterForce(entry);
             case SETTINGS -> set(entry, command.getSettings());
             case HASH_REQUEST -> {
                 hashes.requested(entry.index());
@@ -346,7 +360,7 @@ public final class KeyValueStore implements StateMachine<Command, Result>, Built
     private Flux<ByteBuffer> snapshot(List<StoredWriter> stored, long hash) {
 
         SnapshotHeader header = SnapshotHeader.newBuilder()
-                .setFormat(Snapshots.FORMAT)
+                .setFormat(awaitsLeap ? Snapshots.RESTORED_FORMAT : Snapshots.FORMAT)
                 .setRevision(history.last())
                 .setCompacted(history.compacted())
                 .setEntries(history.oldest().size())
@@ -383,6 +397,7 @@ public final class KeyValueStore implements StateMachine<Command, Result>, Built
             Snapshots.Loader loader = new Snapshots.Loader(keys, history, idempotency, writers);
             return snapshot.doOnNext(loader::add).then(Mono.fromRunnable(() -> {
                 settings = loader.whole().getSettings();
+                awaitsLeap = loader.whole().getFormat() == Snapshots.RESTORED_FORMAT;
                 hashes.restore(loader.whole().getHashReports());
                 loader.requireHash(hash());
                 history().loadEnded();
@@ -392,15 +407,40 @@ public final class KeyValueStore implements StateMachine<Command, Result>, Built
     }
 
     /**
-     * Prepares a restored backup for a new cluster. Clients may have seen revisions that the backup lacks. To avoid
-     * reusing those, the revision advances by the given amount, and all earlier revisions count as compacted. Call this
-     * before a node uses the store.
+     * Prepares a restored backup for a new cluster, before a node uses the store. Clients may have seen revisions that the backup lacks, so
+     * the revision must leap. All members must begin with the same bytes, so the leap waits for the time of the first command.
      */
-    public void leap(long revisions) {
+    public void prepareNewCluster() {
         keys.endAllSessions(); // a backup has no sessions, so nothing else would ever end their keys
         history.compact(history.last());
-        history.skip(revisions);
         hashes.restore(HashReports.getDefaultInstance());
+        awaitsLeap = true;
+    }
+
+    /** Whether the store was restored from a backup, and has had no command since. Any thread. */
+    public boolean awaitsLeap() {
+        return awaitsLeap;
+    }
+
+    private void leap(Instant time) {
+        history.leapTo(Leaps.after(history.last(), time));
+        awaitsLeap = false;
+    }
+
+    @Override
+    public ByteString commandAfterForce() {
+        return Command.newBuilder().setLeap(Leap.getDefaultInstance()).build().toByteString();
+    }
+
+    /**
+     * The survivor's last entries may never have been committed. The lost cluster has then given their revisions to other values, so no key
+     * may keep its revision.
+     */
+    private Result leapAfterForce(Committed<Command> entry) {
+        leap(entry.time());
+        keys.renumber(() -> history.compact(history.last()));
+        changed();
+        return done(entry).build();
     }
 
     private static <M extends MessageLite> Codec<M> codec(Parser<M> parser) {

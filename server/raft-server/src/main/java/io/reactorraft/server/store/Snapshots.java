@@ -37,6 +37,9 @@ final class Snapshots {
 
     static final int FORMAT = 4;
 
+    /** As {@link #FORMAT}, for a store that {@link KeyValueStore#awaitsLeap}. A release that would not leap refuses this format. */
+    static final int RESTORED_FORMAT = 5;
+
     /** The oldest format that is read. It lacks lifetimes, the cause and the reach of changes, and the results of transactions. */
     static final int FIRST_FORMAT = 3;
 
@@ -274,12 +277,12 @@ final class Snapshots {
         }
 
         private static SnapshotHeader known(SnapshotHeader header) {
-            if (header.getFormat() == FIRST_FORMAT || header.getFormat() == FORMAT) {
+            if (header.getFormat() >= FIRST_FORMAT && header.getFormat() <= RESTORED_FORMAT) {
                 return header;
             }
             boolean older = header.getFormat() < FIRST_FORMAT;
             throw new IllegalStateException((older ? "an older" : "a newer") + " version wrote the snapshot, in format "
-                    + header.getFormat() + ", and this one reads the formats " + FIRST_FORMAT + " and " + FORMAT
+                    + header.getFormat() + ", and this one reads the formats " + FIRST_FORMAT + " to " + RESTORED_FORMAT
                     + ": run the version that wrote it"
                     + (older ? "" : ", or a later one"));
         }

@@ -13,7 +13,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The clients that number their changes, so that each change is made once (thesis §6.3). A result is kept only until its writer has
@@ -22,7 +24,7 @@ import java.util.function.Function;
  * <p>Time plays no part. Beyond a limit, the least recently used writer ends. All changes of an ended writer are refused, so none is made
  * twice. The limits are rules: replicas must agree on them.
  *
- * <p>Apply thread only, but for {@link #size}; a function of the log alone.
+ * <p>Apply thread only, but for {@link #size} and {@link #openerOf}; a function of the log alone.
  */
 final class Writers {
 
@@ -35,6 +37,9 @@ final class Writers {
     private static final int WRITER_DOMAIN = 8;
 
     private final LinkedHashMap<Long, Writer> writers = new LinkedHashMap<>(); // the least recently used first
+    /** Replicas of release 0.8 keep no openers. So no result depends on them, and they are not hashed. */
+    private final Map<Long, Long> openers = new ConcurrentHashMap<>();
+
     private int results;
     private volatile int size;
 
@@ -49,13 +54,21 @@ final class Writers {
         return size;
     }
 
-    void open(long id) {
+    /** Any thread. */
+    @Nullable
+    Long openerOf(long id) {
+        return openers.get(id);
+    }
+
+    void open(long id, long opener) {
         writers.putIfAbsent(id, new Writer());
+        openers.putIfAbsent(id, opener);
         keepLimits();
     }
 
     void close(long id) {
         Writer closed = writers.remove(id);
+        openers.remove(id);
         results -= closed == null ? 0 : closed.results.size();
         size = writers.size();
     }
@@ -119,6 +132,7 @@ final class Writers {
         List<StoredWriter> all = new ArrayList<>(writers.size());
         writers.forEach((id, writer) -> all.add(StoredWriter.newBuilder()
                 .setId(id)
+                .setOpener(openers.getOrDefault(id, 0L))
                 .setSettled(writer.settled)
                 .addAllResults(writer.results.values())
                 .build()));
@@ -131,12 +145,14 @@ final class Writers {
         writer.settled = stored.getSettled();
         stored.getResultsList().forEach(result -> writer.results.put(result.getNumber(), result));
         writers.put(stored.getId(), writer);
+        openers.put(stored.getId(), stored.getOpener());
         results += writer.results.size();
         size = writers.size();
     }
 
     void clear() {
         writers.clear();
+        openers.clear();
         results = 0;
         size = 0;
     }

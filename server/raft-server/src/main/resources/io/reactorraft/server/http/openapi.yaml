@@ -1229,12 +1229,6 @@ components:
         revision: {type: integer, format: int64}
         term: {type: integer, format: int64}
         index: {type: integer, format: int64}
-    Warnings:
-      type: array
-      description: >-
-        What the caller may not have meant, for people, such as a `value` that looks like plain text instead of base64. The change was made
-        all the same.
-      items: {type: string}
     DeleteResult:
       type: object
       additionalProperties: true
@@ -1345,11 +1339,24 @@ components:
       oneOf:
         - $ref: '#/components/schemas/PutBytes'
         - $ref: '#/components/schemas/PutText'
+        - $ref: '#/components/schemas/PutEncodedText'
         - $ref: '#/components/schemas/Delete'
         - $ref: '#/components/schemas/DeletePrefix'
     PutBytes:
       type: object
-      description: Sets a key to bytes in base64 with padding. It may have either `ttl` or `session`.
+      description: Sets a key to any bytes. It may have either `ttl` or `session`.
+      additionalProperties: false
+      required: [put, base64]
+      properties:
+        put: {type: string}
+        base64: {type: string, format: byte}
+        ttl: {$ref: '#/components/schemas/TimeToLive'}
+        session: {$ref: '#/components/schemas/SessionId'}
+    PutEncodedText:
+      type: object
+      description: >-
+        Sets a key to a text in base64 with padding. A `value` that may be plain text is refused: one that is a word or a number, or does not
+        decode to text. Prefer `text` or `base64`, which take every value. It may have either `ttl` or `session`.
       additionalProperties: false
       required: [put, value]
       properties:
@@ -1390,7 +1397,6 @@ components:
         term: {type: integer, format: int64}
         index: {type: integer, format: int64}
         deleted: {type: integer, description: "How many keys were deleted."}
-        warnings: {$ref: '#/components/schemas/Warnings'}
 
     # Sessions and locks
     SessionId: {type: integer, format: int64, minimum: 1, description: "The number of a session."}

@@ -91,13 +91,22 @@ class RightsTextTest {
     }
 
     @Test
-    void aStarStandsForAllKeysAndAPrefixWithoutASlashGetsAWarning() throws IOException {
+    void aStarStandsForAllKeysAndAPrefixCoversWholeSegments() throws IOException {
         Tokens tokens = read("s3cret read:*,write:orders");
 
         assertThat(rights(tokens).allowEverywhere(Role.READ)).isTrue();
-        assertThat(rights(tokens).allow(Role.WRITE, "orders-archive")).isTrue();
-        assertThat(rights(tokens).allow(Role.WRITE, "order")).isFalse();
-        assertThat(tokens.warnings()).singleElement().asString().contains("prefix 2 does not end with a slash");
+        assertThat(List.of("order", "orders", "orders/", "orders/1", "orders-archive", "orders-archive/1"))
+                .filteredOn(name -> rights(tokens).allow(Role.WRITE, name))
+                .containsExactly("orders", "orders/", "orders/1");
+        assertThat(tokens.warnings()).isEmpty();
+    }
+
+    @Test
+    void aPrefixThatLooksLikeTheBeginningOfANameGetsAWarning() throws IOException {
+        assertThat(read("s3cret read:a/,write:orders-").warnings())
+                .singleElement()
+                .asString()
+                .contains("prefix 2 looks like the beginning of a name");
     }
 
     @Test

@@ -136,8 +136,8 @@ class OpenApiAnswersTest {
         String transaction = """
                 {'if':   [{'key':'a/b','revision':1}, {'key':'c','exists':false}, {'key':'owned','session':%d},
                           {'lock':'stock','fence':%d}],
-                 'then': [{'deletePrefix':'a/'}, {'delete':'b'}, {'put':'c','value':'5432','ttl':'6m'},
-                          {'put':'d','text':'tea','session':%d}]}
+                 'then': [{'deletePrefix':'a/'}, {'delete':'b'}, {'put':'c','base64':'5432','ttl':'6m'},
+                          {'put':'d','text':'tea','session':%d}, {'put':'encoded','value':'dGVh'}]}
                 """.formatted(session, fence, session);
         json(200, "POST /v1/transactions", transaction);
         json(412, "POST /v1/transactions", transaction);

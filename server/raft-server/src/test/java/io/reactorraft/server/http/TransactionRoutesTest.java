@@ -34,17 +34,19 @@ class TransactionRoutesTest {
     }
 
     @Test
-    void plainTextInAValueGetsABoundedNumberOfWarnings() {
-        assertThat(post("{'then':[{'put':'a','value':'ZGIy'}]}").json().has("warnings"))
-                .isFalse();
-        assertThat(post(puts(12, 4).replace("text", "value")).json().path("warnings"))
-                .map(JsonNode::asString)
-                .hasSize(11)
-                .endsWith("and 2 more")
-                .first()
-                .asString()
-                .startsWith("then[0].value: ")
-                .doesNotContain("xxxx");
+    void aValueThatMayBePlainTextIsRefusedWithTheRightFields() {
+        for (String value : List.of("5432", "true", "anon", "hello", "/w==")) {
+            assertThat(post("{'then':[{'put':'a','value':'" + value + "'}]}")
+                            .isProblem(400, "invalid", "no")
+                            .path("detail")
+                            .asString())
+                    .contains("plain text belongs in the field text")
+                    .doesNotContain(value);
+        }
+        assertThat(server.store.revision()).isZero();
+
+        post("{'then':[{'put':'a','text':'5432'},{'put':'b','base64':'5432'},{'put':'c','value':'ZGIy'}]}");
+        assertThat(server.get("/v1/kv").json().findValuesAsString("value")).containsExactly("NTQzMg==", "5432", "ZGIy");
     }
 
     @Test

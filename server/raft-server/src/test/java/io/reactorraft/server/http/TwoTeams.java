@@ -34,6 +34,7 @@ public final class TwoTeams implements AutoCloseable {
             root admin Ada
             billing write:billing/ billing
             orders read:config/,write:orders/ orders
+            slashless read:config,write:orders slashless
             deployer read:*,write:config/ deployer
             """;
 

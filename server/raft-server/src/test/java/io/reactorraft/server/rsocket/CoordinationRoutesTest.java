@@ -329,9 +329,16 @@ class CoordinationRoutesTest {
     }
 
     @Test
-    void plainTextInAValueOfATransactionGetsAWarning() {
-        assertThat(document("kv.transaction", "{'then':[{'put':'a','value':'5432'}]}"))
-                .contains("\"warnings\":[\"then[0].value: ");
+    void aValueThatMayBePlainTextIsRefusedUnlessAClientLibraryNumbersTheWrite() {
+        refused(() -> document("kv.transaction", "{'then':[{'put':'a','value':'5432'}]}"), "invalid");
+        refused(() -> document("kv.put", "{'key':'a','value':'5432'}"), "invalid");
+
+        String writer = document("writer.open", "{}").replaceAll(".*\"writer\":(\\d+).*", "$1");
+        document("kv.put", "{'key':'a','value':'5432','number':1,'writer':" + writer + "}");
+        document("kv.transaction", "{'then':[{'put':'b','value':'/w=='}],'number':2,'writer':" + writer + "}");
+        document("kv.put", "{'key':'c','text':'5432'}");
+        document("kv.put", "{'key':'d','base64':'5432'}");
+        assertThat(document("kv.range", "{}")).containsSubsequence("\"5432\"", "/w==", "NTQzMg==", "\"5432\"");
     }
 
     private String document(String route, String json) {

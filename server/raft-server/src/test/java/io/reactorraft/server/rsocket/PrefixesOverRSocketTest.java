@@ -120,6 +120,7 @@ class PrefixesOverRSocketTest {
     private TwoTeams teams;
     private RSocketApi api;
     private RSocket client;
+    private String token = "orders";
 
     @BeforeEach
     void connect(@TempDir Path directory) throws IOException {
@@ -145,20 +146,74 @@ class PrefixesOverRSocketTest {
                         send("coordination.propose", "open {instance:'orders/i1' session_millis:600000}")
                                 .blockFirst(SOON))
                 .getNumber();
-        String walk = WALK.replace("OWN", Long.toString(session))
-                .replace("THEIRS", Long.toString(teams.billingsSession()))
-                .replace("WRITER", outcome("writer.open", "{}").replaceAll(".*\"writer\":(\\d+).*", "$1"));
 
-        for (String line : walk.lines().toList()) {
+        walk(WALK.replace("OWN", Long.toString(session))
+                .replace("THEIRS", Long.toString(teams.billingsSession()))
+                .replace("WRITER", openWriter()));
+
+        assertThat(teams.stateOfOthers()).isEqualTo(before);
+        assertThat(teams.auditLog()).anyMatch(line -> line.startsWith("Deleting the prefix 'orders/' by orders"));
+    }
+
+    @Test
+    void aPrefixWithoutASlashReachesNoLongerName() throws IOException {
+        token = "slashless";
+        String before = teams.stateOfOthers();
+
+        walk("""
+                done kv.put {'key':'orders','text':'1'}
+                done kv.get {'key':'orders'}
+                done kv.range {'prefix':'orders/'}
+                done coordination.ask holder {name:'orders'}
+                forbidden kv.put {'key':'orders-archive/2026','text':'1'}
+                forbidden kv.get {'key':'config-of-billing'}
+                forbidden kv.range {'prefix':'orders'}
+                forbidden watch {'prefix':'orders','from':1}
+                forbidden kv.transaction {'then':[{'deletePrefix':'orders'}]}
+                forbidden kv.transaction {'if':[{'key':'orders2','exists':true}],'then':[]}
+                forbidden coordination.ask holder {name:'orders-archive'}
+                forbidden coordination.ask instances {clients:true prefix:'orders'}
+                forbidden coordination.ask list {subject:LOCKS prefix:'orders'}
+                forbidden coordination.propose job {id:'orders-archive' pause:true}
+                forbidden coordination.propose open {instance:'orders-archive/i1' session_millis:60000}
+                """);
+
+        assertThat(teams.stateOfOthers()).isEqualTo(before);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"orders", "root"})
+    void anotherCallerCanNeitherCloseNorAdvanceAWriter(String other) throws IOException {
+        token = "billing";
+        String writer = openWriter();
+
+        token = other;
+        walk("""
+                writer-ended writer.close {'writer':WRITER}
+                writer-ended kv.put {'key':'orders/b','text':'1','writer':WRITER,'number':1}
+                writer-ended kv.delete {'key':'orders/a','writer':WRITER,'number':9,'settled':8}
+                writer-ended kv.transaction {'then':[],'writer':WRITER,'number':9,'settled':8}
+                """.replace("WRITER", writer));
+
+        token = "billing";
+        walk("""
+                done kv.put {'key':'billing/b','text':'1','writer':WRITER,'number':1}
+                done writer.close {'writer':WRITER}
+                """.replace("WRITER", writer));
+    }
+
+    private String openWriter() throws IOException {
+        return outcome("writer.open", "{}").replaceAll(".*\"writer\":(\\d+).*", "$1");
+    }
+
+    private void walk(String lines) throws IOException {
+        for (String line : lines.lines().toList()) {
             String[] words = line.split(" ", 3);
             assertThat(outcome(words[1], words[2]))
                     .as(line)
                     .contains(words[0].equals("done") ? "done: " : "problem:" + words[0])
                     .doesNotContain(TwoTeams.SECRETS);
         }
-
-        assertThat(teams.stateOfOthers()).isEqualTo(before);
-        assertThat(teams.auditLog()).anyMatch(line -> line.startsWith("Deleting the prefix 'orders/' by orders"));
     }
 
     @Test
@@ -198,7 +253,7 @@ class PrefixesOverRSocketTest {
 
     private Flux<ByteString> send(String route, String data) throws IOException {
         Payload request = DefaultPayload.create(
-                Unpooled.wrappedBuffer(encode(route, data)), RSocketAccessTest.metadata(route, "orders"));
+                Unpooled.wrappedBuffer(encode(route, data)), RSocketAccessTest.metadata(route, token));
         Flux<Payload> answers = STREAMS.contains(route)
                 ? client.requestStream(request)
                 : client.requestResponse(request).flux();

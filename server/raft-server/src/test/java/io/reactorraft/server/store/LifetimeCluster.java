@@ -126,7 +126,7 @@ final class LifetimeCluster {
         if (backup != null) {
             KeyValueStore store = new KeyValueStore();
             store.restore(read(backup.store())).block();
-            store.leap(1_000_000);
+            store.prepareNewCluster();
             RaftNode.builder(id, store)
                     .part(LifetimeProcess.PART, Coordination.state())
                     .clusterId("simulated")

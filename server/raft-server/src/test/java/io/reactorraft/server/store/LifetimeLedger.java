@@ -165,6 +165,14 @@ final class LifetimeLedger {
         }
     }
 
+    /** A leap may give the keys new revisions, but they keep their promises. */
+    void judgeLeap(SortedTree before, SortedTree after) {
+        require(before.size() == after.size(), () -> "a leap has changed the number of keys");
+        before.under(ByteString.EMPTY)
+                .forEach(entry -> promises.put(
+                        idOf(Objects.requireNonNull(after.get(entry.key().toByteArray()))), promiseOf(entry.value())));
+    }
+
     private boolean mayBeDue(Promise promise) {
         return now() >= promise.earliestMillis - EARLY_MILLIS;
     }

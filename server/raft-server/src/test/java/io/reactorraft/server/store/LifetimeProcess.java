@@ -65,6 +65,7 @@ final class LifetimeProcess implements StateListener {
     private SortedTree mapBefore = SortedTree.empty();
     private int looksAtSameMap;
     private long judgedRevision;
+    private SortedTree judgedTree = SortedTree.empty();
     private int loads;
     private boolean isReady;
 
@@ -195,6 +196,11 @@ final class LifetimeProcess implements StateListener {
             loads = history.loads();
             judgedRevision = history.last();
         }
+        if (history.compacted() > judgedRevision) { // the revision has leapt
+            ledger.judgeLeap(judgedTree, storeTree());
+            judgedRevision = history.last();
+        }
+        judgedTree = storeTree();
         for (; judgedRevision < history.last(); judgedRevision++) {
             ledger.judgeChange(
                     "store",

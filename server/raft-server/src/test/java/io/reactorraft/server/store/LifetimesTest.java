@@ -94,7 +94,7 @@ class LifetimesTest {
     void aRestoredBackupKeepsDeadlinesAndDropsTheKeysOfSessions() {
         replica.transact(putOf("timed").setTtlMillis(1_000), putOf("registered").setSession(1));
 
-        replica.store.leap(100);
+        replica.store.prepareNewCluster();
 
         assertThat(replica.restored().keys()).containsExactly("timed");
         assertThat(expireAfter(replica.restored(), 1_000)).isEqualTo(1);

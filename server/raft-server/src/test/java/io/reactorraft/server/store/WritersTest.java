@@ -33,10 +33,23 @@ class WritersTest {
         return fixture.apply(Commands.numbered(writer, number, settled, put("k", "v" + number)));
     }
 
+    /** Replicas of release 0.8 ignore the opener, and must have the same hash. */
+    @Test
+    void theOpenerIsKeptInSnapshotsButIsNotHashed() {
+        StoreFixture without = new StoreFixture();
+        without.apply(Commands.openWriter(7, 0));
+        fixture.apply(Commands.openWriter(7, 41));
+
+        assertThat(fixture.restored().store.openerOf(7)).isEqualTo(41);
+        assertThat(fixture.store.hash()).isEqualTo(without.store.hash());
+        fixture.apply(Commands.closeWriter(7));
+        assertThat(fixture.store.openerOf(7)).isNull();
+    }
+
     @Test
     void copiesInAnyOrderAreMadeOnceAndGetTheFirstResultAlsoAfterASnapshot() {
         Random random = new Random(1);
-        fixture.apply(Commands.openWriter(7));
+        fixture.apply(Commands.openWriter(7, 0));
         List<Command> network = new ArrayList<>();
         TreeSet<Long> unanswered = new TreeSet<>();
         Map<Long, Result> first = new HashMap<>();
@@ -67,7 +80,7 @@ class WritersTest {
     @Tag("slow")
     void aWriterThatSettlesLeavesOneResultHoweverMuchItWrites() {
         Writers writers = new Writers();
-        writers.open(7);
+        writers.open(7, 0);
         for (long number = 1; number <= 3 * Writers.MAX_RESULTS; number++) {
             Command write = Commands.numbered(7, number, number - 1, put("k", ""));
             assertThat(writers.once(write.getNumbered(), change -> Result.getDefaultInstance())
@@ -79,7 +92,7 @@ class WritersTest {
 
     @Test
     void wrongNumbersChangeNothing() {
-        fixture.apply(Commands.openWriter(7));
+        fixture.apply(Commands.openWriter(7, 0));
         write(7, 2, 1);
 
         assertThat(write(7, 1, 0).getOutcome()).isEqualTo(Outcome.NUMBER_SETTLED);
@@ -96,7 +109,7 @@ class WritersTest {
     void aLateCopyOfAWriteThatAFullStoreRefusedIsRefusedToo() {
         fixture.apply(
                 Commands.set(SettingsChange.newBuilder().setQuotaBytes(1 << 20).build()));
-        fixture.apply(Commands.openWriter(7));
+        fixture.apply(Commands.openWriter(7, 0));
         fixture.put("large", "x".repeat(600_000));
         Command write = Commands.numbered(7, 1, 0, put("k", "x".repeat(600_000)));
         assertThat(fixture.apply(write).getOutcome()).isEqualTo(Outcome.OVER_QUOTA);
@@ -109,12 +122,12 @@ class WritersTest {
     @Test
     void oneWriterTooManyEndsTheLeastRecentlyUsedAlsoAfterASnapshot() {
         for (long writer = 1; writer <= Writers.MAX_WRITERS; writer++) {
-            fixture.apply(Commands.openWriter(writer));
+            fixture.apply(Commands.openWriter(writer, 0));
         }
         write(1, 1, 0);
         fixture = fixture.restored();
 
-        fixture.apply(Commands.openWriter(Writers.MAX_WRITERS + 1));
+        fixture.apply(Commands.openWriter(Writers.MAX_WRITERS + 1, 0));
 
         assertThat(fixture.store.writers()).isEqualTo(Writers.MAX_WRITERS);
         assertThat(write(2, 1, 0).getOutcome()).isEqualTo(Outcome.WRITER_ENDED);
@@ -125,7 +138,7 @@ class WritersTest {
     void oneResultTooManyEndsTheLeastRecentlyUsedWriter() {
         int each = Writers.MAX_RESULTS / 10;
         for (long writer = 1; writer <= 10; writer++) {
-            fixture.apply(Commands.openWriter(writer));
+            fixture.apply(Commands.openWriter(writer, 0));
             for (long number = 1; number <= each; number++) {
                 fixture.apply(Commands.numbered(writer, number, 0, Commands.delete(Key.of("k"), Commands.always())));
             }
@@ -142,7 +155,7 @@ class WritersTest {
     void aBackupIsTheSnapshotOfAStoreThatNeverHadAWriter() {
         StoreFixture plain = new StoreFixture();
         plain.put("k", "v1");
-        fixture.apply(Commands.openWriter(7));
+        fixture.apply(Commands.openWriter(7, 0));
         write(7, 1, 0);
 
         assertThat(fixture.store.hash()).isNotEqualTo(plain.store.hash());

@@ -2,6 +2,7 @@ package io.reactorraft.server.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import org.junit.jupiter.api.Test;
@@ -11,21 +12,38 @@ import org.junit.jupiter.params.provider.ValueSource;
 class Base64TextTest {
 
     @ParameterizedTest
-    @ValueSource(strings = {"5432", "2500", "true", "TRUE", "INFO", "disabled", "Passw0rd", "/var/log"})
+    @ValueSource(
+            strings = {
+                "5432",
+                "2500",
+                "true",
+                "TRUE",
+                "anon",
+                "SEND",
+                "disabled",
+                "Passw0rd",
+                "/var/log",
+                "db2",
+                "k3/x9w=="
+            })
     void plainTextThatIsValidBase64IsRecognized(String text) {
-        assertThat(Base64Text.looksPlain(text)).isTrue();
+        assertThat(isEncodedText(text)).isFalse();
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "db2", "ABC", "5432", "öl", "日本", "a\r\n", "\0"})
+    @ValueSource(strings = {"", "db2", "5432", "öl", "日本", "a\r\n", "\0"})
     void encodedTextIsNotSuspected(String text) {
-        assertThat(Base64Text.looksPlain(Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8))))
-                .isFalse();
+        assertThat(isEncodedText(Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8))))
+                .isTrue();
     }
 
     @Test
-    void aLongBinaryValueIsNotSuspected() {
-        assertThat(Base64Text.looksPlain("9f86".repeat(32))).isTrue();
-        assertThat(Base64Text.looksPlain("9f86".repeat(33))).isFalse();
+    void aLongHexadecimalNumberIsRecognized() {
+        assertThat(isEncodedText("9f86".repeat(33))).isFalse();
+    }
+
+    private static boolean isEncodedText(String base64) {
+        return Base64Text.isEncodedText(
+                base64, ByteString.copyFrom(Base64.getDecoder().decode(base64)));
     }
 }

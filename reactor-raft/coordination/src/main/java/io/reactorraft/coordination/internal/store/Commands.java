@@ -71,8 +71,8 @@ public final class Commands {
     }
 
     /** Begins a writer, whose id was never used. Needs version 2 of the rules. */
-    public static Command openWriter(long writer) {
-        return Command.newBuilder().setOpenWriter(writer).build();
+    public static Command openWriter(long writer, long opener) {
+        return Command.newBuilder().setOpenWriter(writer).setOpener(opener).build();
     }
 
     /** Ends a writer. Needs version 2 of the rules. */

@@ -6,7 +6,9 @@ import io.reactorraft.coordination.internal.store.proto.Cause;
 import io.reactorraft.coordination.internal.store.proto.KeyTransaction;
 import io.reactorraft.coordination.internal.store.proto.Result;
 import io.reactorraft.coordination.internal.store.proto.StoredLifetime;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -95,6 +97,26 @@ public final class KeyTable {
             if (each.getSession() == 0 && each.getDeadlineMillis() > nowMillis + each.getTtlMillis()) {
                 setLifetime(each.getKey(), Lifetime.from(nowMillis, each.getTtlMillis()));
             }
+        }
+    }
+
+    /**
+     * Gives each key a new revision, in the order of their present revisions. Values and lifetimes stay.
+     *
+     * @param afterEach lets the journal forget the change, so that no value is in memory twice
+     */
+    public void renumber(Runnable afterEach) {
+        List<byte[]> oldestFirst = tree.under(ByteString.EMPTY)
+                .sorted(Comparator.comparingLong(entry -> entry.value().revision()))
+                .map(entry -> entry.key().toByteArray())
+                .toList();
+        for (byte[] key : oldestFirst) {
+            Versioned value = Objects.requireNonNull(tree.get(key));
+            make(
+                    new Edit(UnsafeByteOperations.unsafeWrap(key), value.value(), value.lifetime()),
+                    Cause.WRITTEN,
+                    Change.LAST);
+            afterEach.run();
         }
     }
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.reactorraft.Committed;
 import io.reactorraft.RaftException;
 import io.reactorraft.coordination.internal.rules.Limits;
+import io.reactorraft.coordination.internal.store.Leaps;
 import io.reactorraft.coordination.proto.Command;
 import io.reactorraft.coordination.proto.Kind;
 import io.reactorraft.coordination.proto.Result;
@@ -186,7 +187,7 @@ class SecondRulesTest {
         assertThat(firstFenceAfterRestoring(backup)).isGreaterThan(fence + 100_000);
         now = now.minus(Duration.ofHours(1));
         long first = firstFenceAfterRestoring(backup);
-        assertThat(first).isGreaterThan(fence + FenceCounter.LEAP);
+        assertThat(first).isGreaterThan(fence + Leaps.LEAP);
         now = now.plusSeconds(60);
         assertThat(firstFenceAfterRestoring(backup)).isGreaterThan(first + 100_000);
     }

@@ -10,16 +10,16 @@ final class BinaryFlag {
     @Option(
             names = "--binary",
             fallbackValue = FlagValues.YES,
-            description = "Accepts a 'value' whose base64 decodes to something other than text. Many words are valid"
+            description = "Accepts a 'value' that is not clearly text in base64. Many words are valid"
                     + " base64 by accident, so write plain text in 'text'. The exports of range and of etcd need"
                     + " no flag.")
     boolean isSet;
 
     /** Throws an {@link IllegalArgumentException} unless the value is text, or the flag is set. The message does not show the value. */
     void check(String base64, ByteString decoded) {
-        if (!isSet && (!decoded.isValidUtf8() || Base64Text.looksPlain(base64))) {
-            throw new IllegalArgumentException("'value' is read as base64, and does not decode to text: write plain"
-                    + " text as 'text', or add --binary if the value is really binary");
+        if (!isSet && !Base64Text.isEncodedText(base64, decoded)) {
+            throw new IllegalArgumentException("'value' is read as base64, but may be plain text: write plain"
+                    + " text as 'text', or add --binary if the value is really base64");
         }
     }
 }

@@ -3,11 +3,14 @@ package io.reactorraft.server.cli.keys;
 import com.google.protobuf.ByteString;
 import io.reactorraft.coordination.internal.store.Key;
 import io.reactorraft.coordination.internal.store.Transactions;
+import io.reactorraft.server.text.Base64Text;
 import io.reactorraft.server.text.SettingText;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.Base64;
+import java.util.List;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /** Reads the fields of an entry in an export. An {@link IllegalArgumentException} names a wrong field, but shows no value: it may be a secret. */
@@ -28,14 +31,21 @@ final class EntryFields {
         return entry.path(field).asString();
     }
 
-    /** The field {@code text} or {@code value} of our own format. */
+    /** The field {@code text}, {@code base64} or {@code value} of our own format. */
     static ByteString textOrValue(JsonNode entry) {
-        if (entry.hasNonNull("text") && entry.hasNonNull("value")) {
-            throw new IllegalArgumentException("has both 'value' and 'text'");
+        List<String> given =
+                Stream.of("value", "text", "base64").filter(entry::hasNonNull).toList();
+        if (given.size() > 1) {
+            throw new IllegalArgumentException("has both '" + given.get(0) + "' and '" + given.get(1) + "'");
         }
-        return entry.hasNonNull("text")
+        return given.contains("text")
                 ? Key.encoded(string(entry, "text"), "'text'")
-                : base64(entry, "value", "; plain text belongs in 'text'");
+                : base64(entry, given.isEmpty() ? "value" : given.getFirst(), "; plain text belongs in 'text'");
+    }
+
+    /** The field of a put in which to send these bytes. It is {@code value} where possible, which members of release 0.8 also know. */
+    static String fieldFor(String base64, ByteString decoded) {
+        return Base64Text.isEncodedText(base64, decoded) ? "value" : "base64";
     }
 
     /** Padding is required, or most plain words and numbers would pass for base64. */

@@ -24,7 +24,8 @@ final class ExportReader {
     private static final String EXPECTED =
             "what 'raft-server range -o json' prints, or 'etcdctl get -w json', or 'consul kv export', or with --flat an object of texts";
 
-    private static final List<String> OF_OUR_KEY = List.of("key", "value", "text", "revision", "expiresAt", "session");
+    private static final List<String> OF_OUR_KEY =
+            List.of("key", "value", "text", "base64", "revision", "expiresAt", "session");
     private static final List<String> OF_ETCD_ANSWER = List.of("header", "kvs", "more", "count");
     private static final List<String> OF_ETCD_KEY =
             List.of("key", "value", "create_revision", "mod_revision", "version", "lease");

@@ -41,9 +41,6 @@ import picocli.CommandLine.Option;
                 + " begins once each has answered.")
 public final class RestoreCommand extends Subcommand implements Callable<Integer> {
 
-    /** So far beyond the backup's revision the new cluster counts on: nobody gave out those in between. */
-    static final long LEAP = 1_000_000_000L;
-
     /** The clock of the member that wrote the backup may be this far behind the cluster's. */
     private static final Duration CLOCKS_DIFFER = Duration.ofMinutes(1);
 
@@ -110,7 +107,7 @@ public final class RestoreCommand extends Subcommand implements Callable<Integer
                     "the backup was taken from cluster '" + cluster
                             + "': give the new one another --cluster-id, so that members of the old one stay apart");
         }
-        store.leap(LEAP);
+        store.prepareNewCluster();
         correctTime(store, header);
         try (Unfinished unfinished = Unfinished.filled(directory)) {
             RaftNode.builder(member, store)
@@ -122,10 +119,7 @@ public final class RestoreCommand extends Subcommand implements Callable<Integer
             Predecessor.write(directory, header);
             unfinished.finish(() -> MemberFile.of(member, cluster, members).write(directory));
         }
-        tell(
-                header,
-                "restored into " + directory + " as " + member + " of " + cluster + ", which goes on at revision "
-                        + store.revision());
+        tell(header, "restored into " + directory + " as " + member + " of " + cluster);
     }
 
     /**
