@@ -23,8 +23,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * A folder with the latest backups, which are named by their time. Files with other names, and backups of other clusters, are left alone. The folder is locked
- * against other commands until {@link #close}. Blocks; not thread-safe.
+ * A folder with the latest backups, which are named by their time. Files with other names, and backups of other clusters, are left alone.
+ * The folder is locked against other commands until {@link #close}. Blocks; not thread-safe.
  */
 final class BackupFolder implements AutoCloseable {
 
@@ -102,7 +102,7 @@ final class BackupFolder implements AutoCloseable {
         return surplus;
     }
 
-    /** The name is not enough: clusters may share it, and the backups of a cluster that was set up again empty must not displace the former's. */
+    /** The name is not enough: clusters may share it, and a cluster that was set up again empty must not displace the earlier backups. */
     private static boolean isOfSameCluster(Path file, BackupHeader header) {
         try (InputStream in = Files.newInputStream(file)) {
             BackupHeader found = new BackupReader(file.toString(), in).header();
