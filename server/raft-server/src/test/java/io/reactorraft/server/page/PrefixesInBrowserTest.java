@@ -23,8 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** The page of a client whose token has prefixes. After each test, the server must have forbidden nothing. */
 class PrefixesInBrowserTest extends InBrowser {
 
-    private static final String ORDERS = "orders read:config/orders/,write:services/orders/,write:flags/orders- orders";
-    private static final String FOLDERS = "config/orders/\nflags/orders-\nservices/orders/";
+    private static final String ORDERS = "orders read:config/orders/,write:services/orders/,write:flags/orders orders";
+    private static final String FOLDERS = "config/orders/\nflags/orders/\nservices/orders/";
 
     @TempDir
     Path directory;
@@ -34,7 +34,7 @@ class PrefixesInBrowserTest extends InBrowser {
     @BeforeEach
     void startWithTokens() throws IOException {
         guarded = new HttpFixture(tokens(ORDERS)).running();
-        for (String key : List.of("config/orders/url", "config/billing/url", "flags/orders-new", "flags/billing-new")) {
+        for (String key : List.of("config/orders/url", "config/billing/url", "flags/orders/new", "flags/billing-new")) {
             guarded.put("/v1/kv/" + key, "1", "Authorization", "Bearer root");
         }
     }
@@ -77,8 +77,7 @@ class PrefixesInBrowserTest extends InBrowser {
         visit("");
         browser.await("#key-list a", FOLDERS);
         assertThat(browser.text("#key-list .about").lines())
-                .containsExactly(
-                        "folder, read-only", "keys that begin like this, read and write", "folder, read and write");
+                .containsExactly("folder, read-only", "folder, read and write", "folder, read and write");
         browser.await("#sessions .note", "No session that your token may see is open.");
         browser.await("#figures dt", "Entries\nApplied");
         keepPicture("own-folders", 1280);
@@ -100,7 +99,7 @@ class PrefixesInBrowserTest extends InBrowser {
 
     @Test
     void aPrefixWithoutASlashIsListedAndWritten() {
-        visit("#key=flags/orders-new");
+        visit("#key=flags/orders/new");
         browser.await("#editor[open] #about-value", "revision 3");
         closeWith("save");
         browser.await("#key-list .about", "revision 5");
@@ -108,7 +107,7 @@ class PrefixesInBrowserTest extends InBrowser {
         click("#new-key");
         browser.type("old");
         closeWith("save");
-        browser.await("#key-list .key", "orders-new\norders-old");
+        browser.await("#key-list .key", "new\nold");
     }
 
     @Test
@@ -124,7 +123,7 @@ class PrefixesInBrowserTest extends InBrowser {
         browser.evaluate("document.activeElement.select()");
         browser.type("config/orders/new");
         click("#save");
-        browser.await("#editor-note", "may write only keys that begin with “flags/orders-” or “services/orders/”.");
+        browser.await("#editor-note", "may write only keys that begin with “flags/orders/” or “services/orders/”.");
     }
 
     @Test
