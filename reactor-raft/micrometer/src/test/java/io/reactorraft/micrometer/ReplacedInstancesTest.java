@@ -147,6 +147,7 @@ class ReplacedInstancesTest {
         RaftNode<Void, Void> node = RaftNode.builder(() -> Mono.just(Set.copyOf(listed)))
                 .address(address)
                 .clusterId("replaced")
+                .stateMayBeLost()
                 .settle(Duration.ofSeconds(2))
                 .metrics(new MicrometerMetrics(meters))
                 .transports(() -> {

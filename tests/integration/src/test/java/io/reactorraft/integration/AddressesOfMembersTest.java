@@ -119,6 +119,7 @@ class AddressesOfMembersTest {
         RaftNode<?, ?> node = leading(RaftNode.builder(() -> Mono.just(Set.of(address)))
                 .dataDir(directory)
                 .config(QUICK)
+                .stateMayBeLost()
                 .settle(Duration.ofSeconds(1))
                 .address(address)
                 .transports(() -> {

@@ -94,7 +94,7 @@ public final class JobSchedulingProcessor extends ScheduledAnnotationBeanPostPro
                                         scheduled.scheduler(),
                                         new TaskHandle()),
                                 new MarkedMethod(method, type, annotation),
-                                scheduled,
+                                declared,
                                 beanName),
                 () -> super.processScheduled(scheduled, method, bean));
     }

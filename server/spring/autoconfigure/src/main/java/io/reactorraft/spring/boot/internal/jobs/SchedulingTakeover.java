@@ -7,7 +7,6 @@ import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
 import org.springframework.beans.factory.support.RootBeanDefinition;
-import org.springframework.core.type.MethodMetadata;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.SchedulingConfiguration;
 
@@ -52,8 +51,8 @@ public final class SchedulingTakeover implements BeanDefinitionRegistryPostProce
     private static boolean isOfSpring(String name, BeanDefinitionRegistry registry) {
         return registry.containsBeanDefinition(name)
                 && registry.getBeanDefinition(name) instanceof AnnotatedBeanDefinition bean
-                && bean.getFactoryMethodMetadata() instanceof MethodMetadata method
-                && method.getDeclaringClassName().startsWith("org.springframework.");
+                && bean.getFactoryMethodMetadata() != null
+                && bean.getFactoryMethodMetadata().getDeclaringClassName().startsWith("org.springframework.");
     }
 
     private static boolean isSpringsOwn(BeanDefinition definition) {
