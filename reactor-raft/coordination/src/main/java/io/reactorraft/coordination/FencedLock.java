@@ -21,7 +21,7 @@ public interface FencedLock {
      *
      * <p>Cancelling the result ends only the wait for the lock. Work that has begun runs to its end, so a client that disconnects cannot
      * free the lock in the midst of a write. To limit the work, put a {@code timeout} inside it. Work that never ends needs
-     * {@link #holdUntilCancelled}.
+     * {@link #holdUntilCancelled}. That also holds within another lock or a named leadership, which is then released only after this work.
      *
      * <p>If the lock is lost, the work is cancelled on a separate thread, and {@code cancel()} returns before the loss
      * is reported. Cancelling does not stop a blocking call on another thread, such as a JDBC statement. Use

@@ -121,6 +121,23 @@ class LockTest {
     }
 
     @Test
+    void anOuterLockIsKeptUntilTheWorkOfAnInnerOneHasEnded() {
+        Sinks.Empty<Void> transfer = Sinks.empty();
+        CompletableFuture<Void> begun = new CompletableFuture<>();
+        Mono<Void> inner = one.lock("to").hold(transfer.asMono().doOnRequest(_ -> begun.complete(null)));
+        Disposable caller = one.lock("from").holdUntilCancelled(_ -> inner).subscribe();
+        assertThat(begun).succeedsWithin(PATIENCE);
+
+        caller.dispose();
+
+        StepVerifier.create(other.lock("from").within(Duration.ofMillis(20)).hold(Mono.just("early")))
+                .expectError(TimeoutException.class)
+                .verify(PATIENCE);
+        transfer.tryEmitEmpty();
+        await(state -> state.names(Kind.LOCK).requests() == 0);
+    }
+
+    @Test
     void aCallerThatCancelsItsWaitNeverBeginsItsWork() {
         Disposable holder =
                 one.lock("stock").holdUntilCancelled(_ -> Mono.never()).subscribe();

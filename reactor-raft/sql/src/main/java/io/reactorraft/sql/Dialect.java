@@ -101,7 +101,7 @@ enum Dialect {
 
     /**
      * Returns a condition for each statement that writes. On PostgreSQL it is always true, and makes this one commit wait for the disks of
-     * the primary and of its synchronous standby, also behind a pooler. It also lets the {@linkplain #requireNoWarning warning} of a
+     * the primary and of its synchronous standby, also behind a pooler. It also lets the {@linkplain Warnings warning} of a
      * cancelled wait through. On MySQL it is false on a read-only server, to which a privileged user could still write.
      */
     String mayWrite() {
@@ -114,17 +114,6 @@ enum Dialect {
             case MYSQL -> isPrimary;
             case H2 -> "TRUE";
         };
-    }
-
-    /**
-     * Throws if this message of PostgreSQL makes a write doubtful. If somebody cancels a commit that waits for its standby, the server
-     * reports a success, and only warns. That warning has no code of its own, and its text is translated.
-     */
-    static void requireNoWarning(@Nullable String sqlState, @Nullable String message) {
-        if (sqlState != null && sqlState.startsWith("01")) {
-            throw new DatabaseException(
-                    "The database has answered a write with a warning, so its standby may lack that write: " + message);
-        }
     }
 
     /** Returns an insert of one row. Its parameters are the version, the content, the group and the name. */

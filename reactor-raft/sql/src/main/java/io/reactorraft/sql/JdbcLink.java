@@ -108,14 +108,20 @@ final class JdbcLink implements Link {
 
     @Override
     public Mono<Long> update(String sql, Object... parameters) {
-        return threads.call(() -> execute(sql, parameters, statement -> {
-            long rows = statement.executeUpdate();
-            SQLWarning first = dialect == Dialect.POSTGRESQL ? statement.getWarnings() : null;
-            for (SQLWarning each = first; each != null; each = each.getNextWarning()) {
-                Dialect.requireNoWarning(each.getSQLState(), each.getMessage());
-            }
-            return rows;
-        }));
+        return Mono.defer(() -> {
+            Warnings warnings = new Warnings();
+            return threads.call(() -> execute(sql, parameters, statement -> update(statement, warnings)))
+                    .flatMap(rows -> warnings.confirm(this, rows));
+        });
+    }
+
+    private long update(PreparedStatement statement, Warnings warnings) throws SQLException {
+        long rows = statement.executeUpdate();
+        SQLWarning first = dialect == Dialect.POSTGRESQL ? statement.getWarnings() : null;
+        for (SQLWarning each = first; each != null; each = each.getNextWarning()) {
+            warnings.add(each.getSQLState(), each.getMessage());
+        }
+        return rows;
     }
 
     @Override

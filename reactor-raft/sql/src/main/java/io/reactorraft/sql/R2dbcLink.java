@@ -131,18 +131,24 @@ final class R2dbcLink implements Link {
 
     @Override
     public Mono<Long> update(String sql, Object... parameters) {
-        return threads.subscribe(execute(sql, parameters)
-                .map(result -> dialect == Dialect.POSTGRESQL ? result.filter(R2dbcLink::requireNoWarning) : result)
-                .concatMap(Result::getRowsUpdated)
-                .reduce(0L, Long::sum));
+        return Mono.defer(() -> {
+            Warnings warnings = new Warnings();
+            return threads.subscribe(execute(sql, parameters)
+                            .map(result -> dialect == Dialect.POSTGRESQL ? noting(result, warnings) : result)
+                            .concatMap(Result::getRowsUpdated)
+                            .reduce(0L, Long::sum))
+                    .flatMap(rows -> warnings.confirm(this, rows));
+        });
     }
 
     /** Only a filter sees the warnings of a result, and leaves its errors to the driver. It lets every segment pass. */
-    private static boolean requireNoWarning(Result.Segment segment) {
-        if (segment instanceof Result.Message message) {
-            Dialect.requireNoWarning(message.sqlState(), message.message());
-        }
-        return true;
+    private static Result noting(Result result, Warnings warnings) {
+        return result.filter(segment -> {
+            if (segment instanceof Result.Message message) {
+                warnings.add(message.sqlState(), message.message());
+            }
+            return true;
+        });
     }
 
     @Override

@@ -240,7 +240,9 @@ abstract class Table implements SqlGroupStore, NonBlockingStore {
 
     @Override
     public Mono<Void> createTable() {
-        return createIfMissing().then(awaitKey());
+        return call(link -> Fitness.ifSupported(link, Mono.<Void>empty()))
+                .then(createIfMissing())
+                .then(awaitKey());
     }
 
     /**

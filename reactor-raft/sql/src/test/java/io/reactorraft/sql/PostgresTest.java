@@ -123,6 +123,19 @@ class PostgresTest {
         }
 
         @Test
+        void withoutAStandbyAWarningStopsNoWrite() {
+            database.run(
+                    "CREATE FUNCTION audit() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RAISE WARNING 'seen'; RETURN NEW; END $$");
+            try {
+                database.run("CREATE TRIGGER audit AFTER INSERT ON reactor_raft FOR EACH ROW EXECUTE FUNCTION audit()");
+
+                expect(write(unpooled(database), 1), true);
+            } finally {
+                database.run("DROP FUNCTION audit CASCADE");
+            }
+        }
+
+        @Test
         void anotherProductWithThisProtocolIsRefusedByName() {
             Database user = userWith("ALL");
             String schema = "of_" + user.user();
@@ -133,7 +146,7 @@ class PostgresTest {
             SqlGroupStore store = unpooled(user);
 
             database.run(version.formatted("CockroachDB CCL v25.2.0"));
-            for (Mono<?> call : List.of(store.check(), store.whyNotDurable())) {
+            for (Mono<?> call : List.of(store.check(), store.createTable(), store.whyNotDurable())) {
                 assertThatThrownBy(() -> call.block(SOON))
                         .isInstanceOf(UnsupportedDatabaseException.class)
                         .hasMessageContaining("The database is CockroachDB.");

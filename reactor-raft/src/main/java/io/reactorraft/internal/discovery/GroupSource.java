@@ -30,7 +30,7 @@ public interface GroupSource {
     Mono<String> ownAddress(Runnable waits);
 
     /**
-     * Gives the transport the certificate that the members share, if the group has one. Retries until the certificate is known.
+     * Gives the transport a certificate that the other instances trust, if the group lists certificates. Retries until it is listed.
      *
      * @param waits as in {@link #ownAddress}
      */

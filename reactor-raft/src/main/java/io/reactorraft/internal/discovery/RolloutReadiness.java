@@ -106,7 +106,7 @@ public final class RolloutReadiness {
         reason = "It cannot rule out that a group runs, so it is not ready until it has the state"
                 + (isFirstRollout
                         ? ", or has seen no sign of a group for " + patience.toSeconds() + " s."
-                        : ". If this rollout adds Raft to the application, set reactor-raft.discovery.first-rollout=true for it.");
+                        : ". Only if the old instances have no Raft node, set reactor-raft.discovery.first-rollout=true. Otherwise that loses the state.");
         withoutDoubt.end();
         decide();
     }

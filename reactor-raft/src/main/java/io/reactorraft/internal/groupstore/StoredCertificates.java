@@ -60,7 +60,7 @@ public final class StoredCertificates {
 
     private boolean isLookingUp;
 
-    /** For each entry without a member, the number of this leader's reads that have found it so. */
+    /** For each entry without a member, the number of this leader's reads that have found it so. An entry that comes back counts from one. */
     private Map<TrustedCertificate, Integer> idleEntries = Map.of();
 
     /** The number of this leader's reads at which no member needed the shared certificate. */
@@ -93,14 +93,17 @@ public final class StoredCertificates {
     /**
      * Keeps the list and the transport up to date. The calls for the lease report a store that fails, so errors are dropped here.
      *
+     * @param hasEntered whether {@link #enter} was called with this id. Otherwise the entry is made at once
      * @param members supplies the ids of all members while this instance leads, and no id otherwise
      */
-    public Disposable follow(MemberCertificates transport, String id, Supplier<Set<String>> members) {
-        return Mono.defer(() -> calls.context().pause(PAUSE))
+    public Disposable follow(
+            MemberCertificates transport, String id, boolean hasEntered, Supplier<Set<String>> members) {
+        Mono<Void> regular = Mono.defer(() -> calls.context().pause(PAUSE))
                 .then(refresh(transport, id)
                         .flatMap(stored -> prune(stored, transport, members.get()))
-                        .onErrorComplete())
-                .repeat()
+                        .onErrorComplete());
+        return (hasEntered ? Mono.<Void>empty() : enter(transport, id).onErrorComplete())
+                .thenMany(regular.repeat())
                 .onErrorComplete() // the node's threads have ended
                 .subscribe();
     }
@@ -148,7 +151,7 @@ public final class StoredCertificates {
         idleEntries = stored.entries.stream()
                 .filter(each -> !members.isEmpty() && !members.contains(each.getMember()) && !each.equals(ofShared))
                 .distinct()
-                .collect(Collectors.toMap(each -> each, each -> idleEntries.getOrDefault(each, 0) + 1));
+                .collect(Collectors.toMap(each -> each, each -> idleEntries.getOrDefault(each, 0) % IDLE_READS + 1));
         if (idleShared >= IDLE_READS) {
             idleShared = 0; // a member of release 0.8 that comes later makes a new record, and needs the whole time
             return calls.removeAll(List.of(SHARED));

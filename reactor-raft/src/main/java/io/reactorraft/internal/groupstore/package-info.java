@@ -72,7 +72,7 @@
  * </ul>
  *
  * <p>Followers ask their leader for the status of the lease, and check it in the database only if a renewal is overdue.
- * Every instance reads the certificate every 10 s.
+ * Every instance reads the list of certificates every 10 s.
  *
  * <h2>The age of the record</h2>
  *

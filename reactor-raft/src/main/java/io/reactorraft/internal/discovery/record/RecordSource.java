@@ -96,11 +96,12 @@ public final class RecordSource implements GroupSource {
             return Mono.empty();
         }
         StoredCertificates certificates = store.certificates();
-        Mono<Void> first = requireFit(waits)
-                .then(untilAnswered(certificates.enter(tls, id).thenReturn(true), waits))
-                .then();
-        return Mono.defer(() -> certificates.handTo(tls) ? Mono.<Void>empty() : first)
-                .doOnSuccess(known -> followsCertificates.update(certificates.follow(tls, id, lease::ledMembers)))
+        Mono<Boolean> first =
+                requireFit(waits).then(untilAnswered(certificates.enter(tls, id).thenReturn(true), waits));
+        return Mono.defer(() -> certificates.handTo(tls) ? Mono.just(false) : first)
+                .doOnNext(hasEntered ->
+                        followsCertificates.update(certificates.follow(tls, id, hasEntered, lease::ledMembers)))
+                .then()
                 .subscribeOn(instance.control());
     }
 
@@ -148,7 +149,8 @@ public final class RecordSource implements GroupSource {
     }
 
     private Mono<Void> requireNoSecondGroup(Runnable waits) {
-        if (!discovery().refusesSecondGroup()) {
+        // An instance that has been a member may have the only copy of a state whose record the store has lost.
+        if (!discovery().refusesSecondGroup() || instanceState.machines().held() != null) {
             return Mono.empty();
         }
         return untilAnswered(store.groupsBesideANewOne(), waits)
@@ -164,17 +166,15 @@ public final class RecordSource implements GroupSource {
                 "'" + name + "/" + instance.settings().groupId()
                         + "' would begin a new and empty group, and the store already has " + named
                         + (others.size() > MAX_NAMED_GROUPS ? " and more" : "")
-                        + ". If the application was renamed, set its cluster id to the former name, which stands before the slash."
+                        + ". If the application was renamed, set its cluster id and group id to the former ones, which the slash separates."
                         + " If it is a further application, set its cluster id to '" + name + "'");
     }
 
-    /** The store is asked until it answers. */
+    /** The store is asked until it answers. Even if a loss is accepted, it may answer that it is not supported. */
     private Mono<Void> requireDurable(Runnable waits) {
-        if (instance.settings().durability().mayBeLost()) {
-            return Mono.empty();
-        }
         return untilAnswered(store.whyNotDurable().defaultIfEmpty(""), waits)
-                .filter(why -> !why.isEmpty())
+                .filter(why ->
+                        !why.isEmpty() && !instance.settings().durability().mayBeLost())
                 .flatMap(why -> Mono.error(new SettingRefusedException(
                         "stateMayBeLost", why, why + ". Or accept the loss with stateMayBeLost()")));
     }

@@ -37,7 +37,7 @@ import java.lang.annotation.Target;
  * if only the group's lease in its discovery database expires, a run of a remembered job continues for as long as this instance's session
  * lasts.
  *
- * <p>A method that does not return a publisher runs to completion even if the leadership is lost, so calls on two
+ * <p>A method that does not return a publisher, and work that has begun under {@code FencedLock.hold}, runs to completion even if the leadership is lost, so calls on two
  * instances may overlap. If that is harmful, read {@link RaftLeadership#current} once at the start of the method, and
  * return unless {@link io.reactorraft.Leadership#leading} is true. Pass the term to the system that you write to, and
  * let that system reject older terms. With a named leadership, pass the fencing token of
@@ -67,8 +67,9 @@ import java.lang.annotation.Target;
  *
  * <ul>
  *   <li>Several {@code @Scheduled} annotations on one method create separate jobs, which may run at the same time.
- *   <li>Each job has a thread of its own, unless the application defines a {@code TaskScheduler}, or names one in {@code @Scheduled}.
- *   <li>When the clocks change, a recorded job fires once for each local time of its cron expression: at the end of a gap, and in the first
+ *   <li>Each job has a thread of its own, unless the application chooses a scheduler: by a bean of the type {@code TaskScheduler}
+ *       or {@code ScheduledExecutorService}, in a {@code SchedulingConfigurer}, or in {@code @Scheduled}.
+ *   <li>When the clocks change, a job fires once for each local time of its cron expression: at the end of a gap, and in the first
  *       of two equal hours. An expression that fires in every hour keeps its real intervals instead.
  *   <li>The default zone of a cron expression is that of the scheduler's clock, or else that of the JVM.
  *   <li>If the owner's clock is behind the log's time, a run waits up to 10 s for that clock to reach the scheduled

@@ -94,7 +94,7 @@ class StoredCertificatesTest {
                 .subscribe(
                         null,
                         Assertions::fail,
-                        () -> member.stored.follow(member, id, () -> id.equals("leader") ? members : Set.of()));
+                        () -> member.stored.follow(member, id, true, () -> id.equals("leader") ? members : Set.of()));
         time.advanceTime();
         return member;
     }
@@ -161,6 +161,18 @@ class StoredCertificatesTest {
         assertThat(leader.trusts(gone.own)).isTrue();
         time.advanceTimeBy(Duration.ofSeconds(1));
         assertThat(leader.trusts(gone.own)).isFalse();
+    }
+
+    @Test
+    void anInstanceThatKeepsWaitingGetsTheWholeTimeAgain() {
+        Member leader = start("leader");
+        time.advanceTimeBy(StoredCertificates.PAUSE.minusSeconds(1));
+        Member waiting = start("waiting");
+        members.remove(waiting.id);
+
+        time.advanceTimeBy(GRACE.plus(StoredCertificates.PAUSE.dividedBy(2)));
+
+        assertThat(leader.trusts(waiting.own)).isTrue();
     }
 
     @Test

@@ -116,7 +116,7 @@ public final class LocalLock implements FencedLock {
                     sink.error(error);
                 }
             };
-            held.update(untilCancelled(work)
+            held.update(LockedWork.asPartOfOuterWork(untilCancelled(work))
                     .singleOptional()
                     .subscribe(
                             value -> sink.success(value.orElse(null)), failed, null, Context.of(sink.contextView())));

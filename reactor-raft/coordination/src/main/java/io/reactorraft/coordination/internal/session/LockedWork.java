@@ -14,7 +14,7 @@ import reactor.core.publisher.Sinks;
 
 /**
  * One run of the application's work under a request. The work has ended when the call that subscribes to it has
- * returned, and it has terminated or its {@code cancel()} has returned. The request must not be released before.
+ * returned, and it has terminated or its {@code cancel()} has returned. Work under a further lock within it must have ended, too. The request must not be released before.
  * Thread-safe.
  */
 public final class LockedWork<T> {
@@ -57,12 +57,27 @@ public final class LockedWork<T> {
 
     private void subscribe(Grant grant, Subscriber<? super T> subscriber) {
         try {
-            Flux.<T>defer(() -> Flux.from(source.apply(grant))).subscribe(subscriber);
+            Flux.<T>defer(() -> Flux.from(source.apply(grant)))
+                    .contextWrite(context -> context.put(LockedWork.class, this))
+                    .subscribe(subscriber);
         } catch (Throwable fatal) { // Reactor throws a LinkageError and does not signal it, so the name would stay held
             subscriber.onError(fatal);
         } finally {
             finishOne();
         }
+    }
+
+    /**
+     * Makes the work within which {@code part} is subscribed to, if there is any, count as running until that part has ended. This is for a
+     * part that outlasts a cancellation.
+     */
+    public static <R> Mono<R> asPartOfOuterWork(Mono<R> part) {
+        return Mono.deferContextual(context -> {
+            LockedWork<?> outer = context.getOrDefault(LockedWork.class, null);
+            return outer == null || outer.unfinished.getAndUpdate(count -> count == 0 ? 0 : count + 1) == 0
+                    ? part
+                    : Mono.using(() -> outer, _ -> part, LockedWork::finishOne);
+        });
     }
 
     private void finishOne() {

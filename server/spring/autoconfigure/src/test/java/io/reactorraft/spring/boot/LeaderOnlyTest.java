@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.boot.ApplicationArguments;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.Banner;
@@ -171,6 +172,10 @@ class LeaderOnlyTest {
 
             context.publishEvent("fired");
             assertThatThrownBy(() -> bean.hear("called")).isInstanceOf(RaftException.NotLeader.class);
+            ProxyFactory outer = new ProxyFactory(bean);
+            outer.setProxyTargetClass(true);
+            assertThatThrownBy(() -> ((Fired) outer.getProxy()).hear("through a proxy"))
+                    .isInstanceOf(RaftException.NotLeader.class);
             StepVerifier.create(bean.hearLater("called"))
                     .expectError(RaftException.NotLeader.class)
                     .verify(SOON);

@@ -63,6 +63,21 @@ class JobSchedulerTest {
                         pool -> assertThat(pool.getPoolSize()).isOne());
     }
 
+    static class Twice {
+        @LeaderOnly(jobId = "twice")
+        @Scheduled(cron = "0 0 3 * * *")
+        @Scheduled(cron = "0 0 15 * * *")
+        void run() {}
+    }
+
+    @Test
+    void eachScheduleOfAMethodKeepsItsId() {
+        Pods.Pod pod = pods.start(Pods.ALONE, new Twice());
+
+        assertThat(pod.job("twice", _ -> true).schedule()).contains("0 0 3 ");
+        assertThat(pod.job("twice-2", _ -> true).schedule()).contains("0 0 15 ");
+    }
+
     @Test
     void aSchedulerOfTheApplicationKeepsTheJobs() {
         ThreadPoolTaskScheduler own = new ThreadPoolTaskScheduler();

@@ -23,6 +23,7 @@ import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.scheduling.config.OneTimeTask;
+import org.springframework.scheduling.config.Task;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.StringValueResolver;
 
@@ -128,19 +129,20 @@ public final class JobSchedulingProcessor extends ScheduledAnnotationBeanPostPro
             return new JobRegistrar.Taken(
                     method.handle(),
                     method,
-                    false,
+                    null,
                     spring -> new OneTimeRun(method, guards(), Objects.requireNonNull(spring.getScheduler())).start());
         }
-        if (!isRemembered(marked, beanName)) {
-            return new JobRegistrar.Taken(method.handle(), method, true, spring -> offer(method, marked));
-        }
         JobOptions options = new JobOptions(marked.annotation(), marked.method(), resolver);
+        if (!isRemembered(marked, beanName)) {
+            Task timer = TaskSchedules.forTimer(method.task(), options.resolve(scheduled.zone()));
+            return new JobRegistrar.Taken(method.handle(), method, timer, spring -> offer(method, marked));
+        }
         Function<ZoneId, Job> job = zone -> options.job(
                 beanName, scheduled, TaskSchedules.of(method.task(), options.resolve(scheduled.zone()), zone));
         return new JobRegistrar.Taken(
                 job.apply(ZoneId.systemDefault()).id(),
                 method,
-                false,
+                null,
                 spring -> all.getBean(RememberedJobs.class).start(method, job, spring));
     }
 

@@ -1,9 +1,11 @@
 package io.reactorraft.spring.boot.internal.jobs;
 
+import java.util.List;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.annotation.AnnotatedBeanDefinition;
 import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.support.AbstractBeanDefinition;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
 import org.springframework.beans.factory.support.RootBeanDefinition;
@@ -38,14 +40,22 @@ public final class SchedulingTakeover implements BeanDefinitionRegistryPostProce
 
     /** A scheduler of the application's own keeps the jobs. And if there is no scheduler at all, Spring would take ours for every task. */
     private static void addScheduler(BeanDefinitionRegistry registry, ListableBeanFactory beans) {
-        String[] schedulers = beans.getBeanNamesForType(TaskScheduler.class, true, false);
-        if (schedulers.length > 0 && Stream.of(schedulers).allMatch(name -> isOfSpring(name, registry))) {
+        List<String> schedulers = Stream.of(beans.getBeanNamesForType(TaskScheduler.class, true, false))
+                .filter(name -> isDefaultCandidate(name, registry))
+                .toList();
+        if (!schedulers.isEmpty() && schedulers.stream().allMatch(name -> isOfSpring(name, registry))) {
             RootBeanDefinition scheduler = new RootBeanDefinition(JobScheduler.class);
             scheduler.setRole(BeanDefinition.ROLE_INFRASTRUCTURE);
             scheduler.setAutowireCandidate(false);
 
             registry.registerBeanDefinition(JobScheduler.BEAN, scheduler);
         }
+    }
+
+    private static boolean isDefaultCandidate(String name, BeanDefinitionRegistry registry) {
+        return !(registry.containsBeanDefinition(name)
+                        && registry.getBeanDefinition(name) instanceof AbstractBeanDefinition bean)
+                || (bean.isAutowireCandidate() && bean.isDefaultCandidate());
     }
 
     private static boolean isOfSpring(String name, BeanDefinitionRegistry registry) {

@@ -57,7 +57,7 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
             // The method is called at each subscription, since its publisher may be subscribed to again and again.
             Callable<Publisher<?>> work =
                     () -> adapter.toPublisher(proceed(((ProxyMethodInvocation) call).invocableClone()));
-            return whileLeading(new Call(name, method, isFired(call, method)), false, adapter, work);
+            return whileLeading(new Call(name, method, isFired(method)), false, adapter, work);
         }
         ClaimedRun run = ClaimedRun.current();
         if (run != null && run.isOf(method)) {
@@ -70,7 +70,7 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
             if (run != null) {
                 run.abort(method);
             }
-            return skipped(new Call(name, method, isFired(call, method)), result);
+            return skipped(new Call(name, method, isFired(method)), result);
         }
         Object value = null;
         try {
@@ -88,15 +88,11 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
         return hidden == null
                 ? value
                 : whileLeading(
-                        new Call(name, method, isFired(call, method)),
-                        true,
-                        hidden,
-                        () -> hidden.toPublisher(publisher));
+                        new Call(name, method, isFired(method)), true, hidden, () -> hidden.toPublisher(publisher));
     }
 
-    private boolean isFired(MethodInvocation call, Method method) {
-        return mayBeFired.computeIfAbsent(method, SpringCalls::mayFire)
-                && SpringCalls.isCallerOf(((ProxyMethodInvocation) call).getProxy());
+    private boolean isFired(Method method) {
+        return mayBeFired.computeIfAbsent(method, SpringCalls::mayFire) && SpringCalls.hasFired(method);
     }
 
     /** Calls the method. Errors and checked exceptions are not wrapped, since the callers expect them as they are. */

@@ -34,8 +34,9 @@ record MemberAddresses(
     private static final String ALL_THAT_IS_NEEDED = """
             Choose how the instances find each other. In the application's database:
                 reactor-raft.discovery.database=true
-            Or by a DNS name that lists them all, without volumes:
+            Or by a DNS name that lists them all, if the state may end with the last instance:
                 reactor-raft.discovery.name=orders-raft
+                reactor-raft.discovery.state-may-be-lost=true
             Or as fixed members, with an id and a directory of its own for each instance:
                 reactor-raft.id=n1
                 reactor-raft.members=n1=host1:7001,n2=host2:7001,n3=host3:7001

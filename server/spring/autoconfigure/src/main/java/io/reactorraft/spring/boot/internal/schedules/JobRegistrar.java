@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.scheduling.config.CronTask;
@@ -44,11 +45,11 @@ public final class JobRegistrar extends ScheduledTaskRegistrar {
      * An intercepted task of a {@code @LeaderOnly} method.
      *
      * @param id identifies the task, and must be unique
-     * @param keepsItsTimer whether Spring still schedules the task itself
+     * @param timer the task that Spring still schedules itself, or null
      * @param start is called once Spring has started its own tasks
      */
     public record Taken(
-            Object id, ScheduledMethod method, boolean keepsItsTimer, Consumer<ScheduledTaskRegistrar> start) {}
+            Object id, ScheduledMethod method, @Nullable Task timer, Consumer<ScheduledTaskRegistrar> start) {}
 
     /** Runs {@code spring}, and offers each task that it registers on this thread to {@code annotation}. */
     public void read(Reading annotation, Runnable spring) {
@@ -57,43 +58,46 @@ public final class JobRegistrar extends ScheduledTaskRegistrar {
 
     @Override
     public @Nullable ScheduledTask scheduleCronTask(CronTask task) {
-        ScheduledTaskRegistrar other = take(task);
-        return other == null ? super.scheduleCronTask(task) : other.scheduleCronTask(task);
+        return schedule(task, own -> super.scheduleCronTask((CronTask) own), other -> other.scheduleCronTask(task));
     }
 
     @Override
     public @Nullable ScheduledTask scheduleFixedDelayTask(FixedDelayTask task) {
-        ScheduledTaskRegistrar other = take(task);
-        return other == null ? super.scheduleFixedDelayTask(task) : other.scheduleFixedDelayTask(task);
+        return schedule(task, _ -> super.scheduleFixedDelayTask(task), other -> other.scheduleFixedDelayTask(task));
     }
 
     @Override
     public @Nullable ScheduledTask scheduleFixedRateTask(FixedRateTask task) {
-        ScheduledTaskRegistrar other = take(task);
-        return other == null ? super.scheduleFixedRateTask(task) : other.scheduleFixedRateTask(task);
+        return schedule(task, _ -> super.scheduleFixedRateTask(task), other -> other.scheduleFixedRateTask(task));
     }
 
     @Override
     public @Nullable ScheduledTask scheduleOneTimeTask(OneTimeTask task) {
-        ScheduledTaskRegistrar other = take(task);
-        return other == null ? super.scheduleOneTimeTask(task) : other.scheduleOneTimeTask(task);
+        return schedule(task, _ -> super.scheduleOneTimeTask(task), other -> other.scheduleOneTimeTask(task));
     }
 
     /**
-     * Offers the task to the current callback. Returns a registrar that creates Spring's {@link ScheduledTask} without
-     * running the task, or null if Spring is to schedule the task as usual.
+     * Offers the task to the current callback.
+     *
+     * @param bySpring schedules a task as usual
+     * @param withoutTimer is given a registrar that creates Spring's {@link ScheduledTask} without running the task
      */
-    private @Nullable ScheduledTaskRegistrar take(Task task) {
+    private @Nullable ScheduledTask schedule(
+            Task task,
+            Function<Task, @Nullable ScheduledTask> bySpring,
+            Function<ScheduledTaskRegistrar, @Nullable ScheduledTask> withoutTimer) {
         Taken taken = READING.isBound() ? READING.get().take(task) : null;
         if (taken == null) {
-            return null;
+            return bySpring.apply(task);
         }
         boolean startsNow = add(taken);
         taken.method.handle().cancelled().doFinally(signal -> remove(taken)).subscribe();
         if (startsNow) {
             start(taken);
         }
-        return taken.keepsItsTimer ? null : taken.method.handle().registrar();
+        return taken.timer == null
+                ? withoutTimer.apply(taken.method.handle().registrar())
+                : bySpring.apply(taken.timer);
     }
 
     /** Sets what is done before each intercepted task starts. */

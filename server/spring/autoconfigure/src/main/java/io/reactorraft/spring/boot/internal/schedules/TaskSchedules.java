@@ -8,15 +8,18 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.time.zone.ZoneOffsetTransition;
+import java.util.Comparator;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.scheduling.TriggerContext;
 import org.springframework.scheduling.config.CronTask;
 import org.springframework.scheduling.config.FixedDelayTask;
 import org.springframework.scheduling.config.IntervalTask;
 import org.springframework.scheduling.config.Task;
 import org.springframework.scheduling.support.CronExpression;
+import org.springframework.scheduling.support.CronTrigger;
 import org.springframework.util.StringUtils;
 
 /**
@@ -95,6 +98,23 @@ public final class TaskSchedules {
                 StringUtils.hasText(zone)
                         ? StringUtils.parseTimeZoneString(zone).toZoneId()
                         : ofScheduler);
+    }
+
+    /** Returns the task for Spring's own timer. A cron task gets the same times as a job that the group records. */
+    public static Task forTimer(Task task, String zone) {
+        if (!(task instanceof CronTask cron)) {
+            return task;
+        }
+        return new CronTask(task.getRunnable(), new CronTrigger(cron.getExpression()) {
+            @Override
+            public @Nullable Instant nextExecution(TriggerContext context) {
+                Instant after = Stream.of(context.lastCompletion(), context.lastScheduledExecution())
+                        .filter(Objects::nonNull)
+                        .max(Comparator.naturalOrder())
+                        .orElseGet(context.getClock()::instant);
+                return of(task, zone, context.getClock().getZone()).next(after);
+            }
+        });
     }
 
     private static Schedule of(IntervalTask task) {

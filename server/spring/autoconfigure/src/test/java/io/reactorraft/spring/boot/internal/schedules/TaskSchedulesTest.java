@@ -76,6 +76,15 @@ class TaskSchedulesTest {
         assertThat(nightly.next(Instant.parse("2027-10-31T02:10:00+01:00"))).isEqualTo("2027-11-01T01:30:00Z");
     }
 
+    @Test
+    void aJobThatIsNotRecordedGetsTheSameTimes() {
+        Instant fired = Instant.parse("2027-10-31T02:30:00+02:00");
+        CronTask timer = (CronTask) TaskSchedules.forTimer(new CronTask(() -> {}, "0 30 2 * * *"), BERLIN);
+
+        assertThat(timer.getTrigger().nextExecution(new SimpleTriggerContext(fired, fired, fired.plusSeconds(1))))
+                .isEqualTo("2027-11-01T01:30:00Z");
+    }
+
     private static Stream<ZonedDateTime> firings(String cron, ZoneId zone, LocalDate day) {
         Schedule schedule = TaskSchedules.cron(cron, zone);
         return Stream.iterate(
