@@ -45,7 +45,7 @@ final class BatchEncoder {
         return isEmpty() || RecordLayout.sizeOf(payloadBytes) + size <= Math.min(limit, DOCUMENT_BYTES);
     }
 
-    /** Adds a record, which must {@linkplain #fits fit}. */
+    /** Adds a record. The document must stay within the hard limit, and should {@linkplain #fits fit}. */
     void add(RecordType type, byte flags, int group, long number, MessageLite payload) {
         int length = payload.getSerializedSize();
         seal((byte) 0);

@@ -27,9 +27,6 @@ final class RecordLayout {
     /** Flags the record of a snapshot whose last entry was not in the log. The group's log restarts, empty, after the snapshot. */
     static final byte LOG_BEGINS = 2;
 
-    /** Flags all records of a move but the last. They count only together with that one. See {@link HeldEntries}. */
-    static final byte UNFINISHED = 4;
-
     /**
      * The upper four flag bits count the preceding records that were not yet fsynced when this record was written, capped at
      * {@link #UNSYNCED_MANY}. If a valid record's count is below the cap, and more records than that are missing before it, durable data

@@ -156,11 +156,6 @@ final class RecordReader {
         return (flags & RecordLayout.LOG_BEGINS) != 0;
     }
 
-    /** Whether the record belongs to a move of entries, and further records of that move follow. */
-    boolean isUnfinished() {
-        return (flags & RecordLayout.UNFINISHED) != 0;
-    }
-
     /** Returns the group number in the record's header, or 0 if the record belongs to no group. */
     int group() {
         return group;

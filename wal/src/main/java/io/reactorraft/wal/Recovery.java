@@ -50,12 +50,6 @@ final class Recovery {
     /** The files without a complete header, each with the error to report if that file turns out to be needed. */
     private final Map<Segment, StartRefusedException> halfMade = new LinkedHashMap<>();
 
-    /** The records of a move whose last record has not been read yet. See {@link HeldEntries}. */
-    private final List<Runnable> unfinished = new ArrayList<>();
-
-    /** The end offset of the last record before those of {@link #unfinished}. */
-    private long finishedEnd;
-
     private @Nullable String tear;
     private @Nullable Repair repair;
     private long lastRecord;
@@ -220,9 +214,6 @@ final class Recovery {
                     end = replayUpTo(limit, head, end);
                 }
                 checkTail(segment, end);
-                end = finishedEnd; // a torn move is discarded, and its entries remain where they were
-                lastRecord -= unfinished.size();
-                unfinished.clear();
             } else if (lastRecord < limit) {
                 String why = reader.endsClean()
                         ? "it ends with record " + lastRecord + ", and the next segment there is follows record "
@@ -231,7 +222,6 @@ final class Recovery {
                 blameTheHeadless(segment);
                 throw damaged(segment, reader.offset(), why);
             }
-            finishMove(); // release 0.8 keeps a torn move, and the next header then follows it
             segment = segment.endingAt(end);
         }
         lastValidRecord = lastRecord;
@@ -255,9 +245,6 @@ final class Recovery {
             }
             replay(head);
             lastEnd = reader.end();
-            if (unfinished.isEmpty()) {
-                finishedEnd = lastEnd;
-            }
         }
         return lastEnd;
     }
@@ -340,7 +327,10 @@ final class Recovery {
                 }
                 case GROUP_START -> groupStart(head, GroupStart.parseFrom(reader.payload()));
                 case ENTRY -> entry(segment);
-                case TRUNCATE -> truncation(segment, Truncation.parseFrom(reader.payload()));
+                case TRUNCATE -> {
+                    Truncation truncation = Truncation.parseFrom(reader.payload());
+                    connects(segment, group(segment).replay(truncation), "truncation after " + truncation.getAfter());
+                }
                 case HARD_STATE -> group(segment).hardState(HardState.parseFrom(reader.payload()));
                 case SNAPSHOT_MARK ->
                     group(segment).replay(SnapshotMetadata.parseFrom(reader.payload()), reader.logBegins());
@@ -365,33 +355,9 @@ final class Recovery {
         long position = groups.isShared()
                 ? EntryIndex.ofRecord(document, (int) (reader.offset() - reader.documentStart()))
                 : document;
-        GroupLog group = group(segment);
-        long index = entry.index();
-        long term = entry.term();
-        int bytes = (int) (reader.end() - reader.offset());
-        replayOnceFinished(() -> {
-            if (!group.replay(index, term, position, bytes)) {
-                connects(segment, false, "entry " + index);
-            }
-        });
-    }
-
-    private void truncation(Segment segment, Truncation truncation) {
-        GroupLog group = group(segment);
-        replayOnceFinished(
-                () -> connects(segment, group.replay(truncation), "truncation after " + truncation.getAfter()));
-    }
-
-    private void replayOnceFinished(Runnable record) {
-        unfinished.add(record);
-        if (!reader.isUnfinished()) {
-            finishMove();
+        if (!group(segment).replay(entry.index(), entry.term(), position, (int) (reader.end() - reader.offset()))) {
+            connects(segment, false, "entry " + entry.index());
         }
-    }
-
-    private void finishMove() {
-        unfinished.forEach(Runnable::run);
-        unfinished.clear();
     }
 
     private void groupStart(SegmentHead head, GroupStart start) {

@@ -204,9 +204,10 @@ final class SegmentWriter implements AutoCloseable {
      *
      * @param document the records, as encoded by {@link BatchEncoder#bytes}
      * @param lastRecord the number of the document's last record
+     * @param isAtomic whether a crash must leave all of its records or none, which costs a further fsync
      * @return the file offset of the document
      */
-    long write(ByteBuffer document, long lastRecord) throws IOException {
+    long write(ByteBuffer document, long lastRecord, boolean isAtomic) throws IOException {
         int length = document.remaining();
         boolean isComplete = false;
         long offset;
@@ -219,7 +220,11 @@ final class SegmentWriter implements AutoCloseable {
             ByteBuffer buffer = buildPages(document, bytes, offset, lastRecord);
             unsyncedFrom = Math.min(unsyncedFrom, (offset - HEADER) & -Disk.PAGE);
             unsyncedTo = offset + buffer.remaining();
-            write(buffer, current, offset, (offset + length) & -Disk.PAGE);
+            if (isAtomic) {
+                writeBodyDurably(buffer, current, offset, offset + length);
+            } else {
+                write(buffer, current, offset, (offset + length) & -Disk.PAGE);
+            }
             bytes.writePosition(offset + length);
             isComplete = true;
         } finally {
@@ -231,6 +236,18 @@ final class SegmentWriter implements AutoCloseable {
         verifyHeader(offset - HEADER, length);
         end = offset + length;
         return offset - HEADER;
+    }
+
+    /**
+     * Makes the records durable while the header is still not set, so that recovery stops before them. The {@link RepairNote} is written
+     * only afterwards, because recovery can restore the header from it.
+     */
+    private void writeBodyDurably(ByteBuffer bytes, FileChannel current, long offset, long bodyEnd) throws IOException {
+        int withNote = bytes.limit();
+        long first = offset - bytes.position();
+        write(bytes.limit((int) (RepairNote.offsetAfter(bodyEnd) - first)), current, offset, bodyEnd & -Disk.PAGE);
+        disk.sync(this::force);
+        FileWindow.write(bytes.limit(withNote), current, first);
     }
 
     /**

@@ -176,7 +176,10 @@ final class WalThread {
             work = joins ? queue.poll() : null;
         }
         finish(writer);
-        writer.moveHeldEntries();
+        boolean hasMoved = writer.moveHeldEntries();
+        while (hasMoved && work != close && queue.isEmpty()) { // a write waits for one group's move at most
+            hasMoved = writer.moveHeldEntries();
+        }
         return work == close;
     }
 

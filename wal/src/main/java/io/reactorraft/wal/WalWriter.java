@@ -74,7 +74,12 @@ final class WalWriter implements AutoCloseable {
         this.encoder = new BatchEncoder(config.maxDocumentBytes(), new RecordChecksum(owner.getChecksumSeed()));
         this.segments = new ArrayList<>(found.live());
         this.retention = new Retention(groups, wiring.sizes().budget().diskBytes());
-        this.held = new HeldEntries(groups, reader, wiring.keepsForMember());
+        this.held = new HeldEntries(
+                groups,
+                reader,
+                wiring.keepsForMember(),
+                config,
+                wiring.sizes().budget().diskBytes());
         this.caches = new CacheBudget(groups, wiring.sizes().budget().cacheBytes(), this::measureCache);
         this.last = found.lastRecord();
         this.durable = found.lastRecord();
@@ -197,6 +202,7 @@ final class WalWriter implements AutoCloseable {
         List<Entry> written = entries.subList(0, count);
         int bytes = encoder.size() - begin;
         group.wrote(bytes);
+        held.wrote(bytes);
         AtomicLong document = position;
         boolean isShared = groups.isShared();
         unshown.add(() -> {
@@ -289,45 +295,43 @@ final class WalWriter implements AutoCloseable {
         removeUnneeded();
     }
 
-    /** Moves the {@link HeldEntries} if a shared log is over its budget or has filled its disk. Call it only between two batches. */
-    void moveHeldEntries() throws IOException {
+    /**
+     * Moves the {@link HeldEntries} of one group if a shared log is over its budget or has filled its disk, and returns whether it did.
+     * Call it only between two batches.
+     */
+    boolean moveHeldEntries() throws IOException {
         if (!groups.isShared() || segments.size() < 2 || (!retention.exceedsBudget() && full() == null)) {
-            return;
+            return false;
         }
-        int most = room.bytes() / 3; // fits into a new segment, whose header takes at most half
-        long free = full() == null ? most : Math.min(most, writer.freeBytes() - SLACK);
-        List<Held> found = held.in(segments.getFirst().cycle(), writer.cycle(), free);
-        int bytes = SLACK + (int) found.stream().mapToLong(Held::bytes).sum();
-        if (found.isEmpty() || !writer.ensureSpace(bytes, most + SLACK)) {
-            return;
+        long free = full() == null ? Long.MAX_VALUE : writer.freeBytes() - SLACK;
+        Held next = held.next(segments.getFirst().cycle(), writer.cycle(), free);
+        if (next == null || !writer.ensureSpace(SLACK + next.bytes(), SLACK + config.maxDocumentBytes())) {
+            return false;
         }
-        if (!writer.fits(bytes)) {
+        flush();
+        if (!writer.fits(Math.toIntExact(SLACK + next.bytes()))) {
             roll();
         }
-        for (Held each : found) {
-            move(each.group(), each.entries());
-        }
-        commitDurably();
+        move(next.group(), next.entries());
+        held.moved(next);
         removeUnneeded();
+        return true;
     }
 
     private void move(GroupLog group, List<Entry> entries) throws IOException {
         long first = entries.getFirst().getIndex();
-        flush(); // so a torn move begins a document, at which recovery can end the segment
-        encode(RecordType.TRUNCATE, RecordLayout.UNFINISHED, group.number(), group.truncation(first - 1));
+        AtomicLong document = position;
+        encode(RecordType.TRUNCATE, (byte) 0, group.number(), group.truncation(first - 1));
         List<LongSupplier> places = new ArrayList<>();
         for (Entry entry : entries) {
-            makeRoom(entry.getSerializedSize());
-            AtomicLong document = position;
             int offset = SegmentWriter.HEADER + encoder.size();
             places.add(() -> EntryIndex.ofRecord(document.get(), offset));
-            encode(
-                    RecordType.ENTRY,
-                    entry.getIndex() < group.last() ? RecordLayout.UNFINISHED : 0,
-                    group.number(),
-                    entry);
+            encode(RecordType.ENTRY, (byte) 0, group.number(), entry);
         }
+        flush(true);
         unshown.add(() -> group.view().move(first, places));
+        commitDurably();
+        mark.sync(); // otherwise recovery would take later damage inside the move for a torn tail
     }
 
     private void removeUnneeded() throws IOException {
@@ -407,11 +411,15 @@ final class WalWriter implements AutoCloseable {
     }
 
     private void flush() throws IOException {
+        flush(false);
+    }
+
+    private void flush(boolean isAtomic) throws IOException {
         if (encoder.isEmpty()) {
             return;
         }
         long started = System.nanoTime();
-        long at = writer.write(encoder.bytes(), last);
+        long at = writer.write(encoder.bytes(), last, isAtomic);
         writingNanos += System.nanoTime() - started;
         encoder.clear();
         position.set(EntryIndex.position(writer.cycle(), Math.toIntExact(at)));

@@ -49,8 +49,9 @@
  * continue meanwhile, unless they need a segment that is not prepared yet. Leftover {@code .old} files are deleted at startup, including
  * those that release 0.2 kept for reuse.
  *
- * <p><b>Moving entries.</b> If a few entries keep a shared log above its budget, the log writes them again at its end. See
- * {@code HeldEntries}.
+ * <p><b>Moving entries.</b> If a few entries keep a shared log above its budget, the log writes them again at its end. Such a
+ * <i>move</i> is one document with a TRUNCATE and the same entries again. Its body is durable before its header is set, so a crash
+ * never leaves a part of it. See {@code HeldEntries}.
  *
  * <p><b>Deleting a group.</b> A single record makes the deletion effective, so after a crash the group is either intact
  * or deleted.
@@ -159,9 +160,6 @@
  * <li>Bit 0: the document ends with this record.
  * <li>Bit 1: only in a SNAPSHOT_MARK: the log did not contain the snapshot's last entry. The group's log is now empty,
  *     and continues after the snapshot's index.
- * <li>Bit 2: the record belongs to a <i>move</i>, and is not its last one. A move is a TRUNCATE and the same entries
- *     again, within one segment. If the log ends inside a move, it ends before that move. A reader that ignores this
- *     bit reads a complete move correctly.
  * <li>Bits 4..7: how many records directly before this one were not known to be durable when it was written; 15 means
  *     15 or more.
  * </ul>

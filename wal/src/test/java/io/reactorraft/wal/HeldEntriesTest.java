@@ -10,11 +10,13 @@ import io.reactorraft.wal.internal.files.Disk;
 import io.reactorraft.wal.internal.groups.GroupLog;
 import io.reactorraft.wal.internal.groups.GroupLogs;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -33,9 +35,11 @@ class HeldEntriesTest {
     Path directory;
 
     private ChronicleLogStore store = new ChronicleLogStore();
+    private final LogReader reader = new LogReader("reader", 1, () -> {});
 
     @AfterEach
     void close() {
+        reader.end().block(Logs.SOON);
         Logs.close(store);
     }
 
@@ -111,70 +115,130 @@ class HeldEntriesTest {
     }
 
     @Test
-    void entriesAboveTheLimitAreNotMoved() {
-        GroupLogs groups = new GroupLogs(2 * HeldEntries.MAX_BYTES);
-        GroupLog group = groups.get(Logs.GROUP);
-        groups.number(group);
-        LogReader reader = new LogReader("reader", 1, () -> {});
-        for (Entry entry : Logs.entries(1, HeldEntries.MAX_BYTES >> 20, 1 << 20)) {
-            assertThat(new HeldEntries(groups, reader, _ -> false).in(0, 1, Long.MAX_VALUE))
-                    .hasSize(group.last() > 0 ? 1 : 0);
-            assertThat(new HeldEntries(groups, reader, _ -> true).in(0, 1, Long.MAX_VALUE))
-                    .as("kept for a member")
-                    .isEmpty();
-            group.append(entry);
-            group.view().append(List.of(entry), 0, 0);
+    void manyWaitingGroupsAreMovedOneByOne() throws IOException {
+        openWithAWaitingGroup(Disk.REAL);
+        List<String> waiting = IntStream.range(0, 8).mapToObj(i -> "g" + i).toList();
+        List<Entry> ofEach = Logs.entries(1, 2, ENTRY);
+        waiting.forEach(group -> Logs.append(store, group, ofEach));
+        for (int round = 0; round < 3 * LogBudget.DEFAULT_SEGMENTS; round++) {
+            writeASegment();
         }
-        assertThat(new HeldEntries(groups, reader, _ -> false).in(0, 1, Long.MAX_VALUE))
-                .isEmpty();
-        reader.end().block(Logs.SOON);
+
+        assertThat(Logs.segments(log())).hasSizeLessThanOrEqualTo(LogBudget.DEFAULT_SEGMENTS + 4);
+        reopen();
+        assertHasItsEntries(store);
+        assertThat(waiting)
+                .allSatisfy(group ->
+                        assertThat(store.read(group, 1, 3, 0).block(Logs.SOON)).isEqualTo(ofEach));
     }
 
-    /** The power fails before the move is durable. Any record of it may be the first that is missing. */
+    @Test
+    void anEntryThatIsTooLargeForSmallerSegmentsStaysWhereItIs() throws IOException {
+        List<Entry> large = Logs.entries(1, 1, Logs.SMALL.maxPayloadBytes() + 1);
+        store = Logs.open(log(), Logs.SMALL.withSegmentBytes(2 * Logs.SMALL.segmentBytes()));
+        Logs.append(store, large);
+        reopen();
+        for (int round = 0; round < 2 * LogBudget.DEFAULT_SEGMENTS; round++) {
+            writeASegment();
+        }
+
+        assertThat(Logs.segments(log())).hasSizeGreaterThan(LogBudget.DEFAULT_SEGMENTS + 4);
+        assertThat(Logs.read(store, 1, 2)).isEqualTo(large);
+    }
+
+    /** Returns groups that each hold one entry in segment 0, which has no file. */
+    private static GroupLogs holders(int count, long cacheBytes) {
+        GroupLogs groups = new GroupLogs(cacheBytes);
+        for (int i = 0; i < count; i++) {
+            GroupLog group = groups.get("g" + i);
+            groups.number(group);
+            List<Entry> entries = Logs.entries(1, 1, ENTRY);
+            group.append(entries.getFirst());
+            group.view().append(entries, 0, 0);
+        }
+        return groups;
+    }
+
+    @Test
+    void movesTakeAQuarterOfTheBudgetAndThenNoMoreThanNewEntries() {
+        GroupLogs groups = holders(2, 10 * ENTRY);
+        HeldEntries held = new HeldEntries(groups, reader, _ -> false, Logs.SMALL, 4L * (2 * ENTRY + 1_000));
+        assertThat(held.next(0, 1, 2 * ENTRY)).as("room for only one").isNull();
+
+        held.moved(Objects.requireNonNull(held.next(0, 1, Long.MAX_VALUE)));
+        assertThat(held.next(0, 1, Long.MAX_VALUE)).isNull();
+
+        held.wrote(ENTRY);
+        assertThat(held.next(0, 1, Long.MAX_VALUE)).isNotNull();
+    }
+
+    @Test
+    void entriesThatALeaderKeepsForAMemberAreNotMoved() {
+        HeldEntries held = new HeldEntries(holders(1, 10 * ENTRY), reader, _ -> true, Logs.SMALL, Long.MAX_VALUE);
+        assertThat(held.next(0, 1, Long.MAX_VALUE)).isNull();
+    }
+
+    @Test
+    void entriesInAMissingSegmentAreNotMoved() {
+        HeldEntries held = new HeldEntries(holders(1, 0), reader, _ -> false, Logs.SMALL, Long.MAX_VALUE);
+        assertThat(held.next(0, 1, Long.MAX_VALUE)).isNull();
+    }
+
+    /** Recovery knows nothing of moves, like that of release 0.8. So only the order of the writes protects the entries. */
     @Test
     void aTornMoveLosesNoEntry() throws IOException {
-        Path image = directory.resolve("image");
+        Path body = directory.resolve("body");
+        Path whole = directory.resolve("whole");
         openWithAWaitingGroup(new Disk() {
             @Override
             public void sync(Step flush) throws IOException {
-                if (!Files.exists(image)
-                        && firstRecordOfMove(Logs.segments(log()).getLast()) >= 0) {
-                    Logs.copy(log(), image);
+                if (Files.exists(body) && !Files.exists(whole)) {
+                    Logs.copy(log(), whole);
+                } else if (!Files.exists(body)
+                        && hasAnUnsetHeader(Logs.segments(log()).getLast())) {
+                    Logs.copy(log(), body);
                 }
                 flush.run();
             }
         });
-        for (int round = 0; round < 2 * LogBudget.DEFAULT_SEGMENTS && !Files.exists(image); round++) {
+        for (int round = 0; round < 2 * LogBudget.DEFAULT_SEGMENTS && !Files.exists(whole); round++) {
             writeASegment();
         }
         Logs.close(store);
-        Path segment = image.relativize(Logs.segments(image).getLast());
-        long[] records = Logs.recordOffsets(image.resolve(segment));
-        int first = firstRecordOfMove(image.resolve(segment));
-        assertThat(records).hasSize(first + HELD.size() + 2);
+        Path segment = body.relativize(Logs.segments(body).getLast());
+        long[] before = Logs.recordOffsets(body.resolve(segment));
+        long[] records = Logs.recordOffsets(whole.resolve(segment));
+        assertThat(records).hasSize(before.length + 1 + HELD.size());
+        long header = before[before.length - 1];
+        long note = RepairNote.offsetAfter(records[records.length - 1]);
+        long size = Files.size(body.resolve(segment));
 
-        for (long end : Arrays.copyOfRange(records, first, records.length)) {
-            Path torn = Logs.copy(image, directory.resolve("torn-" + end));
-            Logs.overwrite(torn.resolve(segment), end, new byte[(int) (Files.size(torn.resolve(segment)) - end)]);
-            for (int start = 0; start < 2; start++) {
-                store = Logs.open(torn);
-                assertHasItsEntries(store);
-                compact(BUSY, store.view(BUSY).lastIndex());
-                Logs.close(store);
-            }
+        for (long end : Arrays.copyOfRange(records, before.length - 1, records.length)) {
+            assertSurvivesLossOf(body, segment, end, size);
+        }
+
+        assertSurvivesLossOf(whole, segment, header, header + SegmentWriter.HEADER);
+        assertSurvivesLossOf(whole, segment, note, size);
+    }
+
+    private void assertSurvivesLossOf(Path image, Path segment, long from, long to) throws IOException {
+        Path torn = Logs.copy(image, directory.resolve(image.getFileName() + "-" + from));
+        Logs.overwrite(torn.resolve(segment), from, new byte[(int) (to - from)]);
+        for (int start = 0; start < 2; start++) {
+            store = Logs.open(torn);
+            assertHasItsEntries(store);
+            compact(BUSY, store.view(BUSY).lastIndex());
+            Logs.close(store);
         }
     }
 
-    /** Returns how many records of the segment precede its first move, or -1 if it has none. */
-    private static int firstRecordOfMove(Path segment) throws IOException {
+    /** Whether a further record follows the header at which recovery stops. */
+    private static boolean hasAnUnsetHeader(Path segment) throws IOException {
+        long[] records = Logs.recordOffsets(segment);
+        long next = records[records.length - 1] + SegmentWriter.HEADER;
         try (FileChannel channel = FileChannel.open(segment)) {
-            RecordReader reader = NewerSegment.reader(channel);
-            for (int before = 0; reader.next(); before++) {
-                if (reader.isUnfinished()) {
-                    return before;
-                }
-            }
-            return -1;
+            ByteBuffer length = FileWindow.read(channel, next + RecordLayout.LENGTH, Integer.BYTES);
+            return length != null && length.getInt(0) != 0;
         }
     }
 }
