@@ -25,7 +25,6 @@ import io.reactorraft.spi.Transport;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -142,18 +141,15 @@ final class NodePlan<C, R> {
                     "node '" + id + "' has the parts " + parts.keySet()
                             + ", which found(state) would leave empty: pass their states in found(state, ofParts), or Map.of() if they are new");
         }
-        return found(state, Map.of(), new OmittedParts(_ -> true));
+        return found(state, Map.of());
     }
 
     Mono<Void> found(Flux<ByteBuffer> state, Map<String, Flux<ByteBuffer>> ofParts) {
-        Set<String> unlisted = new HashSet<>(parts.keySet());
-        unlisted.removeAll(ofParts.keySet());
-        return found(state, ofParts, new OmittedParts(unlisted::contains));
-    }
-
-    private Mono<Void> found(Flux<ByteBuffer> state, Map<String, Flux<ByteBuffer>> ofParts, OmittedParts omitted) {
         NodeSettings settings = settings();
-        ofParts.keySet().stream().filter(name -> !parts.containsKey(name)).forEach(name -> {
+        OmittedParts omitted = new OmittedParts(Set.copyOf(ofParts.keySet()));
+        Map<String, Flux<ByteBuffer>> guarded = new TreeMap<>(ofParts);
+        guarded.values().removeIf(SavedState.drop()::equals);
+        guarded.keySet().stream().filter(name -> !parts.containsKey(name)).forEach(name -> {
             throw new IllegalArgumentException("node '" + id + "' has no part '" + name + "': add it with part(...)");
         });
         if (!settings.isFounder()) {
@@ -162,7 +158,6 @@ final class NodePlan<C, R> {
         }
         BuilderChecks.transportIfAny(transport)
                 .ifPresent(peers -> AddressValidation.check(settings, peers, () -> false));
-        Map<String, Flux<ByteBuffer>> guarded = new TreeMap<>(ofParts);
         guarded.replaceAll((name, ofPart) -> new KnownVersion(
                         Machine.describe(name),
                         Objects.requireNonNull(parts.get(name)).version())

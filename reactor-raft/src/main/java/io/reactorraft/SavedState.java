@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32;
@@ -36,7 +36,17 @@ public final class SavedState {
     /** Matches the entry that begins the state of a part. */
     private static final Pattern PART = Pattern.compile("(?:backup-1/)?parts/(.+)/(?:buffers|0)");
 
+    private static final Flux<ByteBuffer> DROP = Flux.<ByteBuffer>empty().hide();
+
     private SavedState() {}
+
+    /**
+     * Returns the value that tells {@link RaftNodeBuilder#found(Flux, java.util.Map)} to drop a part's saved state. The builder need not have
+     * that part. If it does, the part starts empty.
+     */
+    public static Flux<ByteBuffer> drop() {
+        return DROP;
+    }
 
     /** Emits the snapshot buffers of the application's main state machine. */
     public static Flux<ByteBuffer> read(Path file) {
@@ -141,10 +151,10 @@ public final class SavedState {
     }
 
     /**
-     * The parts whose saved state {@code found} would lose without being told to. Like {@link KnownVersion}, they travel here
-     * in the subscriber's context.
+     * Finds the parts whose saved state {@code found} would lose, because they are not {@code listed}. Like {@link KnownVersion}, it travels
+     * here in the subscriber's context.
      */
-    record OmittedParts(Predicate<String> names) {
+    record OmittedParts(Set<String> listed) {
         /** Returns the same state. If it comes from a file that also has the state of such a part, it fails. */
         Flux<ByteBuffer> guard(Flux<ByteBuffer> state) {
             return state.contextWrite(context -> context.put(OmittedParts.class, this));
@@ -155,14 +165,15 @@ public final class SavedState {
             OmittedParts omitted = subscriber.getOrDefault(OmittedParts.class, null);
             List<String> lost = omitted == null
                     ? List.of()
-                    : parts.stream().filter(omitted.names).toList();
+                    : parts.stream()
+                            .filter(name -> !omitted.listed.contains(name))
+                            .toList();
             if (!lost.isEmpty()) {
                 throw new StartRefusedException(
                         StartRefusedException.Kind.FOREIGN,
                         file + " also holds the state of the parts " + lost
-                                + ", which would be lost: pass SavedState.read(file,"
-                                + " name) for each in found(state, ofParts). To drop a part's state, call that method on a builder"
-                                + " without the part");
+                                + ", which would be lost. Add each with part(...), and pass SavedState.read(file, name) for it in"
+                                + " found(state, ofParts). To drop a part's state, pass SavedState.drop() for it");
             }
         }
     }

@@ -128,8 +128,13 @@ class BackupVersionTest {
         assertRefused(builder(release(1, 1)).found(state), "[visitors], which would be lost");
         assertRefused(builder(release(1, 1), release(1, 1)).found(state, Map.of()), "[visitors], which would be lost");
 
-        RaftNodeBuilder<String, Long> withAnotherPart = builder(release(1, 1)).part("new", release(1, 1));
-        StepVerifier.create(withAnotherPart.found(state, Map.of()))
+        assertRefused(builder(release(1, 1)).found(state, Map.of()), "SavedState.drop()");
+
+        Map<String, Flux<ByteBuffer>> dropped = Map.of("visitors", SavedState.drop());
+        StepVerifier.create(builder(release(1, 1)).found(state, dropped))
+                .expectComplete()
+                .verify(SOON);
+        StepVerifier.create(builder(release(1, 1), release(1, 1)).found(state, dropped))
                 .expectComplete()
                 .verify(SOON);
     }
