@@ -55,7 +55,7 @@ final class GuardedReaders extends ValueDeserializerModifier {
             boolean narrows = Narrowing.concerns(type, dialect);
             ValueDeserializer<?> leaf = narrows ? new OfLeaves(given, type, null) : given;
             if (NumberGuard.concerns(type)) {
-                return new NumberGuard(leaf, type, types, false);
+                return new NumberGuard(leaf, type, types, JsonFormat.Value.empty());
             } else if (narrows) {
                 return leaf;
             }
@@ -95,7 +95,7 @@ final class GuardedReaders extends ValueDeserializerModifier {
     public ValueDeserializer<?> modifyEnumDeserializer(
             DeserializationConfig config, JavaType type, BeanDescription.Supplier bean, ValueDeserializer<?> given) {
         return given instanceof EnumDeserializer && NumberGuard.concerns(type.getRawClass())
-                ? new NumberGuard(given, type.getRawClass(), types, false)
+                ? new NumberGuard(given, type.getRawClass(), types, JsonFormat.Value.empty())
                 : given;
     }
 
@@ -131,12 +131,7 @@ final class GuardedReaders extends ValueDeserializerModifier {
         return new KeyDeserializer() {
             @Override
             public Object deserializeKey(String key, DeserializationContext context) {
-                Class<?> raw = type.getRawClass();
-                Object value = given.deserializeKey(key, context);
-                if (NumberGuard.isDate(raw)) {
-                    NumberGuard.requireOwnKey(key, raw, value, types);
-                }
-                return whole(key, raw, value, context, null);
+                return whole(key, type.getRawClass(), given.deserializeKey(key, context), context, null);
             }
         };
     }

@@ -105,6 +105,13 @@ record JsonTypes(JsonMapper mapper) {
         return introspect(type).getClassInfo().getAnnotation(annotation);
     }
 
+    /** The member that has the annotations of this property, if the class has such a property. */
+    Stream<AnnotatedMember> members(Class<?> type, String property) {
+        return introspect(type).findProperties().stream()
+                .filter(each -> each.getName().equals(property))
+                .flatMap(each -> Stream.ofNullable(each.getPrimaryMember()));
+    }
+
     boolean hasMixIn(Class<?> type) {
         return mapper.deserializationConfig().findMixInClassFor(type) != null;
     }

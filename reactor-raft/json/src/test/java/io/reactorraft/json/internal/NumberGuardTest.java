@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.annotation.JsonDeserialize;
 import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -73,9 +74,7 @@ class NumberGuardTest {
             YearMonth month,
             Duration duration,
             Period period,
-            Date date,
-            Timestamp timestamp,
-            Calendar calendar,
+
             DayOfWeek constant,
             Optional<Instant> maybe,
 
@@ -83,13 +82,12 @@ class NumberGuardTest {
             Instant patterned,
 
             List<Duration> list,
-            EnumSet<DayOfWeek> set,
-            Map<Date, String> keys) {}
+            EnumSet<DayOfWeek> set) {}
 
     @Test
     void noTimeAndNoEnumIsGuessedFromANumber() {
         Codec<All> codec = json.of(All.class);
-        Map<String, String> containers = Map.of("list", "[%s]", "set", "[%s]", "keys", "{'3':'a'}");
+        Map<String, String> containers = Map.of("list", "[%s]", "set", "[%s]");
         for (var property : All.class.getRecordComponents()) {
             for (String number : List.of("3", "'3'", "3.5")) {
                 String value = containers.getOrDefault(property.getName(), "%s").replace("%s", number);
@@ -133,6 +131,72 @@ class NumberGuardTest {
                         .build())
                 .codec(After.class, JsonCodec.Use.STRICT);
         assertThat(own.decode(bytes("{'expires':1798761600000}")).expires()).isEqualTo(NEW_YEAR);
+    }
+
+    record Formatted(
+            @JsonFormat(shape = JsonFormat.Shape.NUMBER) Instant expires) {}
+
+    @Test
+    void anIntegerIsRefusedWhereSecondsAreWrittenWithAFraction() {
+        Codec<After> timestamps = StoredFormat.of(JsonMapper.builder()
+                        .enable(DateTimeFeature.WRITE_DATES_AS_TIMESTAMPS)
+                        .build())
+                .codec(After.class, JsonCodec.Use.STRICT);
+        for (Codec<?> codec : List.of(timestamps, json.strict(Formatted.class))) {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> codec.decode(bytes("{'expires':1798761600000}")))
+                    .withMessageContainingAll("expires", "@JsonMigration");
+        }
+        for (Instant each : List.of(NEW_YEAR, Instant.EPOCH, Instant.EPOCH.plusNanos(1))) {
+            assertThat(timestamps
+                            .decode(timestamps.encodeCommand(new After(each)))
+                            .expires())
+                    .isEqualTo(each);
+        }
+    }
+
+    record Dates(Date date, Timestamp timestamp, Calendar calendar, Map<Date, String> keys) {}
+
+    @Test
+    @SuppressWarnings("JavaUtilDate")
+    void aDateIsReadFromMilliseconds() {
+        Dates dates = json.of(Dates.class).decode(bytes("{'date':3,'timestamp':3,'calendar':3,'keys':{'3':'a'}}"));
+
+        assertThat(List.of(dates.date(), dates.timestamp(), dates.calendar().getTime()))
+                .allMatch(date -> date.getTime() == 3);
+        assertThat(dates.keys()).containsOnlyKeys(new Date(3));
+    }
+
+    @JsonDeserialize(builder = Built.Builder.class)
+    static final class Built {
+        @JsonFormat(shape = JsonFormat.Shape.NUMBER)
+        private final DayOfWeek day;
+
+        Built(DayOfWeek day) {
+            this.day = day;
+        }
+
+        public DayOfWeek getDay() {
+            return day;
+        }
+
+        static final class Builder {
+            private DayOfWeek day = DayOfWeek.MONDAY;
+
+            public Builder withDay(DayOfWeek day) {
+                this.day = day;
+                return this;
+            }
+
+            public Built build() {
+                return new Built(day);
+            }
+        }
+    }
+
+    @Test
+    void aBuilderReadsTheNumberThatItsValueWrites() {
+        assertThat(json.strict(Built.class).decode(bytes("{'day':4}")).getDay()).isEqualTo(DayOfWeek.FRIDAY);
     }
 
     record Former(Instant at, Duration lasts, Year year, Month month) {}
