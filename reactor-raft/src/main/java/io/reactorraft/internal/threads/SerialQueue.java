@@ -5,6 +5,7 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -27,6 +28,7 @@ public final class SerialQueue implements Scheduler {
     private final Queue<Runnable> tasks =
             Queues.<Runnable>unboundedMultiproducer().get();
     private final AtomicInteger pending = new AtomicInteger();
+    private final AtomicLong posted = new AtomicLong();
     private final Worker worker;
     private final Consumer<Throwable> thrown;
     private final WaitingStreams streams = new WaitingStreams(this);
@@ -69,6 +71,7 @@ public final class SerialQueue implements Scheduler {
     /** Runs the task on the worker. After {@link #end} it runs on the caller's thread, unless that is a timer's. */
     public void post(Runnable task) {
         tasks.add(task);
+        posted.incrementAndGet();
         if (pending.getAndIncrement() == 0) {
             try {
                 worker.schedule(this::drain);
@@ -117,6 +120,11 @@ public final class SerialQueue implements Scheduler {
             worker.dispose();
             andThen.run();
         });
+    }
+
+    /** How many tasks were ever posted. A task is counted before its {@link #post} returns. */
+    long posted() {
+        return posted.get();
     }
 
     /** About how many tasks wait. */

@@ -3,9 +3,13 @@ package io.reactorraft.internal.threads;
 import io.reactorraft.RaftException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.scheduler.Scheduler;
@@ -13,6 +17,9 @@ import reactor.core.scheduler.Scheduler;
 /**
  * Moves the subscribers of hot streams to the signal thread, which another subscriber may block. Nothing can be taken out of that thread's
  * queue. So once the queue is long, a stream's tasks wait here instead, where a cancellation removes them.
+ *
+ * <p>The tasks keep their place among the queue's other tasks, so a subscriber misses no later change and gets no outdated value. Tasks that
+ * come in a row share one {@link Place} in the queue. So cancelled streams leave at most one empty place for each other task.
  *
  * <p><b>Threads.</b> Any.
  */
@@ -27,8 +34,9 @@ public final class WaitingStreams {
 
     private final SerialQueue signals;
     private final Scheduler scheduler = new OfStreams();
-    private final Map<Scheduler.Worker, List<Runnable>> waiting = new LinkedHashMap<>(); // guarded by itself
-    private boolean admissionWaits; // guarded by waiting
+    private final Object lock = new Object();
+    private @Nullable Place newest; // guarded by lock; null once it runs
+    private int waiting; // guarded by lock
 
     WaitingStreams(SerialQueue signals) {
         this.signals = signals;
@@ -53,38 +61,84 @@ public final class WaitingStreams {
     }
 
     private int count() {
-        synchronized (waiting) {
-            return waiting.size();
+        synchronized (lock) {
+            return waiting;
         }
     }
 
     /** Returns false if the task may go straight into the queue. */
-    private boolean holdBack(Scheduler.Worker worker, Runnable task) {
-        boolean isFirst;
-        synchronized (waiting) {
-            if (worker.isDisposed() || (!admissionWaits && signals.backlog() < MAX_BACKLOG)) {
+    private boolean holdBack(OfStream stream, Runnable task) {
+        if (signals.backlog() < MAX_BACKLOG) {
+            return false;
+        }
+        synchronized (lock) {
+            if (stream.isDisposed()) {
                 return false;
             }
-            waiting.computeIfAbsent(worker, _ -> new ArrayList<>(1)).add(task);
-            isFirst = !admissionWaits;
-            admissionWaits = true;
-        }
-        if (isFirst) {
-            signals.post(this::admit);
+            if (newest != null && newest.number == signals.posted()) {
+                newest.add(stream, task);
+                return true;
+            }
+            Place place = new Place(signals.posted() + 1);
+            place.add(stream, task);
+            newest = place;
+            signals.post(place); // under the lock, so that no task joins a place that is not in the queue yet
         }
         return true;
     }
 
-    /** The tasks join the end of the queue. If they ran now, a subscriber could get a value that was outdated before it subscribed. */
-    private void admit() {
-        synchronized (waiting) {
-            waiting.forEach((worker, tasks) -> tasks.forEach(task -> signals.post(() -> {
-                if (!worker.isDisposed()) {
+    /** One task of the queue, which runs the streams' tasks that came in a row. */
+    private final class Place implements Runnable {
+        /** Equals {@link SerialQueue#posted} only while nothing else was posted since this place was created. */
+        private final long number;
+
+        private final SequencedMap<OfStream, List<Runnable>> tasks = new LinkedHashMap<>(); // guarded by lock
+
+        Place(long number) {
+            this.number = number;
+        }
+
+        void add(OfStream stream, Runnable task) {
+            tasks.computeIfAbsent(stream, _ -> new ArrayList<>(1)).add(task);
+            waiting += stream.places.isEmpty() ? 1 : 0;
+            stream.places.add(this);
+        }
+
+        void remove(OfStream stream) {
+            tasks.remove(stream);
+            waiting -= stream.places.remove(this) && stream.places.isEmpty() ? 1 : 0;
+        }
+
+        @Override
+        public void run() {
+            for (var next = take(); next != null; next = take()) {
+                for (Runnable task : next.getValue()) {
+                    run(next.getKey(), task);
+                }
+            }
+        }
+
+        private void run(OfStream stream, Runnable task) {
+            try {
+                if (!stream.isDisposed()) {
                     task.run();
                 }
-            })));
-            waiting.clear();
-            admissionWaits = false;
+            } catch (Throwable failed) { // a subscriber's own failure must not silence the others
+                signals.report(failed);
+            }
+            signals.progressed();
+            signals.callHelp();
+        }
+
+        private Map.@Nullable Entry<OfStream, List<Runnable>> take() {
+            synchronized (lock) {
+                newest = equals(newest) ? null : newest;
+                var first = tasks.firstEntry();
+                if (first != null) {
+                    remove(first.getKey());
+                }
+                return first;
+            }
         }
     }
 
@@ -103,6 +157,7 @@ public final class WaitingStreams {
     /** Reactor's operators cancel a worker as a whole, and never one of its tasks. */
     private final class OfStream implements Scheduler.Worker {
         private final Scheduler.Worker direct = signals.createWorker();
+        private final Set<Place> places = new HashSet<>(); // guarded by lock
 
         @Override
         public Disposable schedule(Runnable task) {
@@ -112,8 +167,8 @@ public final class WaitingStreams {
         @Override
         public void dispose() {
             direct.dispose();
-            synchronized (waiting) {
-                waiting.remove(this);
+            synchronized (lock) {
+                List.copyOf(places).forEach(place -> place.remove(this));
             }
         }
 

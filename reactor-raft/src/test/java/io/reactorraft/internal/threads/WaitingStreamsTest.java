@@ -87,4 +87,20 @@ class WaitingStreamsTest {
                 .expectComplete()
                 .verify(Duration.ofSeconds(60));
     }
+
+    @Test
+    void aStreamThatHasWaitedGetsEveryChangeAfterItsSubscription() {
+        for (int i = 0; i <= WaitingStreams.MAX_BACKLOG; i++) {
+            leadership.flux().subscribe().dispose();
+        }
+        leadership.publish(new Leadership("default", 1, Role.FOLLOWER, null));
+
+        StepVerifier.create(leadership.flux().map(Leadership::term).take(3))
+                .then(() -> leadership.publish(new Leadership("default", 2, Role.FOLLOWER, null)))
+                .then(() -> leadership.publish(new Leadership("default", 3, Role.FOLLOWER, null)))
+                .then(this::unblock)
+                .expectNext(1L, 2L, 3L)
+                .expectComplete()
+                .verify(Duration.ofSeconds(10));
+    }
 }
