@@ -13,14 +13,18 @@ import io.reactorraft.spring.boot.RaftEndpointAutoConfiguration;
 import io.reactorraft.spring.boot.RaftHostAutoConfiguration;
 import io.reactorraft.spring.boot.Soon;
 import io.reactorraft.spring.boot.Total;
+import io.reactorraft.spring.boot.internal.properties.BackupProperties;
 import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,8 +34,11 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
+import org.springframework.mock.env.MockEnvironment;
 import org.springframework.util.FileSystemUtils;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
+import reactor.test.StepVerifier;
 
 /** An application backs up over the actuator, and restores by a property. */
 @Tag("slow")
@@ -256,5 +263,44 @@ class BackupTest {
             assertThat(answer.getBody()).asString().contains("retired=it has data but no node");
             assertThat(directory.resolve("backups")).isDirectoryContaining("glob:**-orders.zip");
         });
+    }
+
+    @Test
+    void longGroupIdsGetFilesOfTheirOwn() {
+        RaftHost host = host("old");
+        withHost(withoutStateMachine(), host).run(context -> {
+            add(host.group("注".repeat(40) + 1, new Total()).build(), 1);
+            add(host.group("注".repeat(40) + 2, new Total()).build(), 2);
+
+            assertThat(context.getBean(HostEndpoint.class).act("backup", null).getStatus())
+                    .isEqualTo(200);
+            assertThat(directory.resolve("backups").toFile().list()).hasSize(2);
+        });
+    }
+
+    @Test
+    void theDeadlineNamesTheGroupsThatAreMissing() {
+        Sinks.Empty<Void> deadline = Sinks.empty();
+        RaftNode<?, ?> quick = stub(RaftNode.class, Map.of("backup", Mono.empty()));
+        RaftNode<?, ?> slow =
+                stub(RaftNode.class, Map.of("backup", Mono.never().doOnSubscribe(_ -> deadline.tryEmitEmpty())));
+        RaftHost host = stub(
+                RaftHost.class,
+                Map.of(
+                        "nodes",
+                        new TreeMap<>(Map.of("quick", quick, "slow", slow)),
+                        "groups",
+                        Mono.just(new TreeSet<>())));
+        BackupProperties properties = BackupProperties.of(
+                new MockEnvironment().withProperty(BackupProperties.DIRECTORY, directory.toString()));
+
+        StepVerifier.create(new BackupOperation(null, host, properties).run(deadline.asMono()))
+                .expectErrorSatisfies(failed -> assertThat(failed).hasMessageEndingWith("within 270 s: [slow]"))
+                .verify(Soon.LIMIT);
+    }
+
+    private static <T> T stub(Class<T> type, Map<String, Object> answers) {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(), new Class<?>[] {type}, (_, method, _) -> answers.get(method.getName())));
     }
 }
