@@ -355,7 +355,7 @@ public final class RaftNodeBuilder<C, R> {
 
     /**
      * Like {@link #found(Flux)}, with initial states for the parts as well. It fails if {@link SavedState} reads from a file that has the
-     * state of one of this builder's parts, and that part is not listed. To drop that state, use a builder without the part.
+     * state of a part that is not listed. To drop that state, list the part with {@link SavedState#drop}.
      *
      * @param ofParts the snapshot of each {@link #part}, by its name. A part that is not listed starts empty
      */
