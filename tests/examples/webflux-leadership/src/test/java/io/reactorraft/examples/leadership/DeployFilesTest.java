@@ -1,5 +1,6 @@
 package io.reactorraft.examples.leadership;
 
+import org.jspecify.annotations.Nullable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -36,11 +37,11 @@ class DeployFilesTest {
                 .orElseThrow();
     }
 
-    private String property(String name) {
+    private @Nullable String property(String name) {
         return new Binder(ConfigurationPropertySources.from(
                         List.of(new SystemEnvironmentPropertySource("systemEnvironment", variables))))
                 .bind(name, String.class)
-                .get();
+                .orElse(null);
     }
 
     @Test
