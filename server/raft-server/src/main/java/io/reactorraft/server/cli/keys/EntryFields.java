@@ -3,6 +3,7 @@ package io.reactorraft.server.cli.keys;
 import com.google.protobuf.ByteString;
 import io.reactorraft.coordination.internal.store.Key;
 import io.reactorraft.coordination.internal.store.Transactions;
+import io.reactorraft.server.api.Json;
 import io.reactorraft.server.text.Base64Text;
 import io.reactorraft.server.text.SettingText;
 import java.time.Duration;
@@ -12,6 +13,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Reads the fields of an entry in an export. An {@link IllegalArgumentException} names a wrong field, but shows no value: it may be a secret. */
 final class EntryFields {
@@ -43,9 +45,20 @@ final class EntryFields {
                 : base64(entry, given.isEmpty() ? "value" : given.getFirst(), "; plain text belongs in 'text'");
     }
 
-    /** The field of a put in which to send these bytes. It is {@code value} where possible, which members of release 0.8 also know. */
-    static String fieldFor(String base64, ByteString decoded) {
-        return Base64Text.isEncodedText(base64, decoded) ? "value" : "base64";
+    /**
+     * Gives the put its value. Members of release 0.8 do not know the field {@code base64}, so only binary values go there. A text with many
+     * escapes goes into {@code value}, because it could exceed the limit of a request.
+     */
+    static ObjectNode withValue(ObjectNode put, ByteString value) {
+        String base64 = Base64.getEncoder().encodeToString(value.toByteArray());
+        if (!value.isValidUtf8()) {
+            return put.put("base64", base64);
+        }
+        ObjectNode plain = Json.object().put("text", value.toStringUtf8());
+        ObjectNode encoded = Json.object().put("value", base64);
+        boolean isEncoded =
+                Json.bytes(plain).length > Json.bytes(encoded).length && Base64Text.isEncodedText(base64, value);
+        return put.setAll(isEncoded ? encoded : plain);
     }
 
     /** Padding is required, or most plain words and numbers would pass for base64. */

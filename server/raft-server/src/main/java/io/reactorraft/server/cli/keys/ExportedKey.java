@@ -7,7 +7,6 @@ import io.reactorraft.coordination.internal.store.Transactions;
 import io.reactorraft.server.api.Json;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -32,8 +31,7 @@ record ExportedKey(Key key, ByteString value, @Nullable Instant expiresAt, boole
 
     /** The change of a transaction. The time that is left is rounded up, so that the key does not expire early. */
     ObjectNode put(Instant now) {
-        String base64 = Base64.getEncoder().encodeToString(value.toByteArray());
-        ObjectNode put = Json.object().put("put", key.toString()).put(EntryFields.fieldFor(base64, value), base64);
+        ObjectNode put = EntryFields.withValue(Json.object().put("put", key.toString()), value);
         if (expiresAt != null) {
             long seconds = Duration.between(now, expiresAt).minusNanos(1).toSeconds() + 1;
             put.put("ttl", Math.min(seconds, Transactions.MAX_TTL.toSeconds()) + "s");

@@ -77,16 +77,15 @@ public final class TransactionCommand extends ClientCommand {
         }
     }
 
-    /** Also moves a binary value into the field {@code base64}, where the member accepts it. */
+    /** Also moves each {@code value} into a field where the member accepts it. */
     private void checkValues(JsonNode steps, JsonInput input) {
         for (int index = 0; index < steps.size(); index++) {
             JsonNode step = steps.path(index);
             try {
                 if (step instanceof ObjectNode put && put.hasNonNull("value")) {
                     ByteString decoded = EntryFields.textOrValue(put);
-                    String base64 = put.remove("value").asString();
-                    binary.check(base64, decoded);
-                    put.put(EntryFields.fieldFor(base64, decoded), base64);
+                    binary.check(put.remove("value").asString(), decoded);
+                    EntryFields.withValue(put, decoded);
                 }
             } catch (IllegalArgumentException wrong) {
                 throw input.refused("then[" + index + "]: " + wrong.getMessage());

@@ -88,4 +88,20 @@ class ExportedKeyTest {
         ExportedKey key = new ExportedKey(Key.of("a"), ByteString.EMPTY, NOW.plus(left), false);
         assertThat(key.put(NOW).path("ttl").asString()).isEqualTo(ttl);
     }
+
+    /** Members of release 0.8 refuse the field base64. */
+    @ParameterizedTest
+    @CsvSource({
+        "455552, 1, text",
+        "00, 3, text",
+        "e697a5, 1000, text",
+        "00, 1000, value",
+        "22, 1000, value",
+        "ff, 1, base64"
+    })
+    void onlyBinaryValuesAreSentInBase64AndEscapesDoNotEnlargeARequest(String hex, int times, String field) {
+        ExportedKey key = new ExportedKey(Key.of("a"), ByteString.fromHex(hex.repeat(times)), null, false);
+
+        assertThat(key.put(NOW).propertyNames()).containsExactly("put", field);
+    }
 }
