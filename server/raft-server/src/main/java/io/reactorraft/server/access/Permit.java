@@ -2,12 +2,14 @@ package io.reactorraft.server.access;
 
 import com.google.protobuf.ByteString;
 import io.reactorraft.coordination.internal.store.Key;
+import io.reactorraft.coordination.internal.store.KeyFilter;
 import io.reactorraft.coordination.internal.store.proto.Command;
 import io.reactorraft.coordination.internal.store.proto.Result;
 import io.reactorraft.server.api.Problem;
 import io.reactorraft.server.api.Problems;
 import io.reactorraft.server.store.IdempotencyKey;
 import io.reactorraft.server.text.EnumNames;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.UUID;
@@ -21,9 +23,6 @@ import reactor.core.publisher.Mono;
  * request and the caller's {@link Rights}, so it does not tell whether a key exists. Any thread.
  */
 public final class Permit {
-
-    /** No key begins with a slash, so a range with this prefix answers only the store's revision. */
-    private static final ByteString NO_KEYS = ByteString.copyFromUtf8("/");
 
     private final PortAccess port;
     private final ClientCredentials credentials;
@@ -49,9 +48,18 @@ public final class Permit {
         require(List.of(new Need(role, name)));
     }
 
-    /** Refuses the request unless the caller may read all keys that begin with this prefix. */
-    public void requireToReadAll(ByteString prefix) {
-        require(Need.toReadAll(prefix.toStringUtf8()));
+    /** Refuses the request unless the caller may list or watch this prefix. Returns which of its keys the answer may show. */
+    public KeyFilter requireToList(ByteString prefix) {
+        String text = prefix.toStringUtf8();
+        List<Need> needs = caller.rights().toList(text);
+        require(needs);
+        if (needs.equals(Need.toReadAll(text))) {
+            return KeyFilter.ALL;
+        }
+        List<ByteString> names = new ArrayList<>();
+        List<ByteString> prefixes = new ArrayList<>();
+        needs.forEach(need -> (need.isPrefix() ? prefixes : names).add(ByteString.copyFromUtf8(need.name())));
+        return new KeyFilter(names, prefixes);
     }
 
     /** Refuses the request unless the caller has all of these rights. */
@@ -67,16 +75,12 @@ public final class Permit {
     }
 
     /**
-     * Checks the prefix of a range, and returns the prefix to read. Clients learn the store's revision from a range of {@link
-     * Key#UNUSED_PREFIX}, so that range is empty for a caller who may not read it, and is not refused.
+     * As {@link #requireToList}, for a range. Clients learn the store's revision from a range of {@link Key#UNUSED_PREFIX}, so that range is
+     * empty for a caller who may not read it, and is not refused.
      */
-    public ByteString range(ByteString prefix) {
+    public KeyFilter range(ByteString prefix) {
         String text = prefix.toStringUtf8();
-        if (text.equals(Key.UNUSED_PREFIX) && !sees(text)) {
-            return NO_KEYS;
-        }
-        requireToReadAll(prefix);
-        return prefix;
+        return text.equals(Key.UNUSED_PREFIX) && !sees(text) ? KeyFilter.NONE : requireToList(prefix);
     }
 
     /** Whether an answer may show this key or name. */

@@ -1,7 +1,9 @@
 package io.reactorraft.server.access;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The roles of a caller, each for the keys and names that begin with a prefix. Rights add up, and whatever no prefix covers is denied.
@@ -23,6 +25,11 @@ public record Rights(List<Grant> grants) {
 
         Grant(Role role, String prefix) {
             this(role, prefix, false);
+        }
+
+        /** The one name that the role covers beside its prefix, or null. */
+        public @Nullable String exactName() {
+            return coversFolderName ? prefix.substring(0, prefix.length() - 1) : null;
         }
 
         /** As a prefix, the folder's name is not covered: {@code orders} would reach {@code orders-archive}. */
@@ -53,6 +60,28 @@ public record Rights(List<Grant> grants) {
             }
         }
         return false;
+    }
+
+    /**
+     * What a range or a watch of this prefix reads. Clients follow one key by using it as a prefix. So for the exact name of a grant, that
+     * is only what the caller may read of the prefix.
+     */
+    List<Need> toList(String prefix) {
+        List<Need> whole = Need.toReadAll(prefix);
+        if (allow(whole.getFirst()) || grants.stream().noneMatch(grant -> prefix.equals(grant.exactName()))) {
+            return whole;
+        }
+        List<Need> parts = new ArrayList<>();
+        for (Grant grant : grants) {
+            if (grant.prefix().startsWith(prefix)) {
+                parts.addAll(Need.toReadAll(grant.prefix()));
+                String name = grant.exactName();
+                if (name != null) {
+                    parts.add(new Need(Role.READ, name));
+                }
+            }
+        }
+        return parts;
     }
 
     public boolean allowEverywhere(Role needed) {

@@ -44,16 +44,31 @@ public final class NumberedWrites {
         });
     }
 
+    /**
+     * Closes the caller's least recently used writers while the caller exceeds its share, so that the store need not end those of others. A
+     * refusal would not do: a client that crashes leaves its writer open, so the caller would be locked out for good.
+     */
+    public static Mono<Void> keepShare(Replica replica, long caller, Duration timeout) {
+        return Mono.defer(() -> replica.store().exceedsShareOfWriters(caller)
+                ? read(replica, () -> replica.store().surplusWriterOf(caller), timeout)
+                        .filter(writer -> writer != 0)
+                        .flatMap(writer -> propose(replica, Commands.closeWriter(writer), timeout))
+                        .flatMap(_ -> keepShare(replica, caller, timeout))
+                : Mono.empty());
+    }
+
     /** The opener never changes, so this may precede a change. It is 0 for a writer that has ended, whose writes the store refuses. */
     private static Mono<Long> opener(Replica replica, long writer, Duration timeout) {
         Supplier<Long> current =
                 () -> Objects.requireNonNullElse(replica.store().openerOf(writer), 0L);
         return Mono.defer(() -> Mono.justOrEmpty(replica.store().openerOf(writer)))
-                .switchIfEmpty(Mono.defer(() -> LockAnswers.within( // this member may lag
-                                timeout,
-                                replica.node().read(Consistency.LINEARIZABLE, current),
-                                "the read of the writer"))
-                        .onErrorMap(error -> Problems.of(error, false)));
+                .switchIfEmpty(read(replica, current, timeout)); // this member may lag
+    }
+
+    private static Mono<Long> read(Replica replica, Supplier<Long> query, Duration timeout) {
+        return Mono.defer(() -> LockAnswers.within(
+                        timeout, replica.node().read(Consistency.LINEARIZABLE, query), "the read of the writer"))
+                .onErrorMap(error -> Problems.of(error, false));
     }
 
     /** As {@link Operations#change}, once all members know writers. */

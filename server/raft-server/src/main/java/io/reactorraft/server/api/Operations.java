@@ -10,6 +10,7 @@ import io.reactorraft.RaftException;
 import io.reactorraft.SnapshotMeta;
 import io.reactorraft.coordination.internal.store.Commands;
 import io.reactorraft.coordination.internal.store.Key;
+import io.reactorraft.coordination.internal.store.KeyFilter;
 import io.reactorraft.coordination.internal.store.StoreView;
 import io.reactorraft.coordination.internal.store.Transactions;
 import io.reactorraft.coordination.internal.store.proto.Command;
@@ -371,8 +372,8 @@ public final class Operations {
      * turns out that there is no such revision, so that the client asks again and is told.
      */
     public static Flux<WatchEvent> watch(
-            Replica replica, ByteString prefix, long from, Object client, Watches.Delivery delivery) {
-        Flux<WatchEvent> events = replica.watches().watch(prefix, from, client, delivery);
+            Replica replica, ByteString prefix, KeyFilter shown, long from, Object client, Watches.Delivery delivery) {
+        Flux<WatchEvent> events = replica.watches().watch(prefix, shown, from, client, delivery);
         if (!isAhead(replica, from)) {
             return events;
         }

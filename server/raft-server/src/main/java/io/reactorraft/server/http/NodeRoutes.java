@@ -70,7 +70,11 @@ final class NodeRoutes {
                 .put("role", EnumNames.of(caller.role()));
         ArrayNode prefixes = body.putArray("prefixes");
         for (Rights.Grant grant : caller.rights().grants()) {
-            prefixes.addObject().put("prefix", grant.prefix()).put("role", EnumNames.of(grant.role()));
+            ObjectNode item =
+                    prefixes.addObject().put("prefix", grant.prefix()).put("role", EnumNames.of(grant.role()));
+            if (grant.coversFolderName()) {
+                item.put("name", grant.exactName());
+            }
         }
         return Mono.just(Answer.json(body));
     }

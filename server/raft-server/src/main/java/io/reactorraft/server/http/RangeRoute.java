@@ -1,6 +1,7 @@
 package io.reactorraft.server.http;
 
 import com.google.protobuf.ByteString;
+import io.reactorraft.coordination.internal.store.KeyFilter;
 import io.reactorraft.coordination.internal.store.StoreView;
 import io.reactorraft.server.api.Documents;
 import io.reactorraft.server.api.Operations;
@@ -31,7 +32,8 @@ final class RangeRoute {
 
     private static Mono<Answer> get(Replica replica, Exchange exchange) {
         Query query = exchange.parameters("prefix", "limit", "after", "revision", "consistency", "fold");
-        ByteString prefix = exchange.permit().range(Operations.prefix(query.one("prefix")));
+        ByteString prefix = Operations.prefix(query.one("prefix"));
+        KeyFilter shown = exchange.permit().range(prefix);
         String after = query.one("after");
         int limit = Operations.pageLimit(query.number("limit", 1));
         Operations.At at =
@@ -39,6 +41,7 @@ final class RangeRoute {
         boolean folds = isTrue(query, "fold");
         return Operations.view(replica, at, exchange.remaining())
                 .publishOn(Schedulers.parallel()) // a large page takes a while, and the node's signals must not wait
+                .map(view -> view.listing(shown))
                 .map(view -> folds
                         ? folded(exchange, FoldedKeys.page(view, prefix, after, limit))
                         : page(exchange, view, prefix, after == null ? null : ByteString.copyFromUtf8(after), limit));

@@ -3,6 +3,7 @@ package io.reactorraft.server.http;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.reactorraft.coordination.internal.store.Change;
+import io.reactorraft.coordination.internal.store.KeyFilter;
 import io.reactorraft.server.api.Documents;
 import io.reactorraft.server.api.Json;
 import io.reactorraft.server.api.Operations;
@@ -34,13 +35,14 @@ record WatchRoute(RequestGate gate, EventStream.Settings streams) {
     private Mono<? extends Reply> get(Exchange exchange) {
         Query query = exchange.parameters("prefix", "from");
         ByteString prefix = Operations.prefix(query.one("prefix"));
-        exchange.permit().requireToReadAll(prefix);
+        KeyFilter shown = exchange.permit().requireToList(prefix);
         Long asked = query.number("from", 1);
         Long last = lastEventId(exchange);
         long from = last != null ? last + 1 : asked != null ? asked : 0;
         Object client = exchange.client();
         Flux<WatchEvent> events = gate.openedForAWatch()
-                .flatMapMany(replica -> Operations.watch(replica, prefix, from, client, Watches.Delivery.SLICED));
+                .flatMapMany(
+                        replica -> Operations.watch(replica, prefix, shown, from, client, Watches.Delivery.SLICED));
         Reply stream = new EventStream<>(events, WatchRoute::event, streams);
         Replica replica = gate.running();
         // 200 at once, recovered or not: a browser gives up on a stream that answers anything else. 410 is meant to.

@@ -3,6 +3,7 @@ package io.reactorraft.server.rsocket;
 import com.google.protobuf.ByteString;
 import io.reactorraft.coordination.internal.store.Commands;
 import io.reactorraft.coordination.internal.store.Key;
+import io.reactorraft.coordination.internal.store.KeyFilter;
 import io.reactorraft.coordination.internal.store.Versioned;
 import io.reactorraft.coordination.internal.store.proto.Command;
 import io.reactorraft.coordination.internal.store.proto.Condition;
@@ -86,12 +87,14 @@ record KeyRoutes(RequestGate gate, Duration timeout, Routes.Client client) {
     private Mono<ObjectNode> range(Request request) {
         Replica replica = gate.pass();
         request.only(Set.of("prefix", "after", "limit", "revision", "consistency"));
-        ByteString prefix = request.permit().range(Operations.prefix(request.text("prefix")));
+        ByteString prefix = Operations.prefix(request.text("prefix"));
+        KeyFilter shown = request.permit().range(prefix);
         String last = request.text("after");
         ByteString after = last == null ? null : ByteString.copyFromUtf8(last);
         int limit = Operations.pageLimit(request.number("limit", 1));
         return paced(Operations.view(replica, at(request), timeout))
-                .map(view -> Documents.page(view.revision(), view.range(prefix, after, limit, MAX_PAGE_BYTES)));
+                .map(view -> Documents.page(
+                        view.revision(), view.listing(shown).range(prefix, after, limit, MAX_PAGE_BYTES)));
     }
 
     private Mono<ObjectNode> put(Request request) {
@@ -165,17 +168,22 @@ record KeyRoutes(RequestGate gate, Duration timeout, Routes.Client client) {
         if (settled != null && settled >= number) {
             throw Problem.invalid("settled", "must be below number");
         }
-        return NumberedWrites.change(
-                replica,
-                Commands.numbered(writer, number, settled == null ? 0 : settled, change),
-                request.permit()::requireWriter,
-                timeout);
+        Command numbered = Commands.numbered(writer, number, settled == null ? 0 : settled, change);
+        return keepShare(replica, request)
+                .then(NumberedWrites.change(replica, numbered, request.permit()::requireWriter, timeout));
+    }
+
+    private Mono<Void> keepShare(Replica replica, Request request) {
+        return request.permit().writesByPrefix()
+                ? NumberedWrites.keepShare(replica, request.permit().caller().id(), timeout)
+                : Mono.empty();
     }
 
     private Mono<ObjectNode> openWriter(Request request) {
         Replica replica = gate.pass();
         request.only(Set.of());
-        return NumberedWrites.open(replica, request.permit().caller().id(), timeout)
+        return keepShare(replica, request)
+                .then(NumberedWrites.open(replica, request.permit().caller().id(), timeout))
                 .map(writer -> Json.object().put("writer", writer).put("window", Commands.WRITER_WINDOW));
     }
 

@@ -1,6 +1,7 @@
 package io.reactorraft.server.rsocket;
 
 import com.google.protobuf.ByteString;
+import io.reactorraft.coordination.internal.store.KeyFilter;
 import io.reactorraft.server.access.Reach;
 import io.reactorraft.server.api.ConnectionLimit;
 import io.reactorraft.server.api.Documents;
@@ -46,11 +47,11 @@ record WatchRoute(RequestGate gate, Routes.Client client) {
         long from = asked == null ? 0 : asked;
         Long batch = request.number("batch", 1);
         ByteString prefix = Operations.prefix(request.text("prefix"));
-        request.permit().requireToReadAll(prefix);
+        KeyFilter shown = request.permit().requireToList(prefix);
         Object address = ConnectionLimit.client(client.connection().remoteAddress());
         Flux<WatchEvent> events = gate.openedForAWatch()
                 .flatMapMany(replica -> Operations.checkWatch(replica, from, address)
-                        .thenMany(Operations.watch(replica, prefix, from, address, Watches.Delivery.COPIED)));
+                        .thenMany(Operations.watch(replica, prefix, shown, from, address, Watches.Delivery.COPIED)));
         return client.connection().paced(events, event -> payloads(event, request.format(), batch));
     }
 

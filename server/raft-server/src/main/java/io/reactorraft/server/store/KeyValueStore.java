@@ -171,6 +171,16 @@ public final class KeyValueStore implements StateMachine<Command, Result>, Built
         return writers.openerOf(writer);
     }
 
+    /** Whether this caller has more writers or unsettled results than a caller with prefixes may keep. Any thread. */
+    public boolean exceedsShareOfWriters(long caller) {
+        return writers.exceedsShare(caller);
+    }
+
+    /** The writer to close if the caller exceeds that share, or else 0. */
+    public long surplusWriterOf(long caller) {
+        return writers.surplusOf(caller);
+    }
+
     @Override
     public long stateHash(int version) {
         return hash();

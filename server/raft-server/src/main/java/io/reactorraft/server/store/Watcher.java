@@ -2,9 +2,11 @@ package io.reactorraft.server.store;
 
 import com.google.protobuf.ByteString;
 import io.reactorraft.coordination.internal.store.Change;
+import io.reactorraft.coordination.internal.store.KeyFilter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.FluxSink;
 
@@ -27,6 +29,7 @@ final class Watcher {
     private static final int OVERHEAD_BYTES = 96;
 
     private final ByteString prefix;
+    private final KeyFilter filter;
     private final FluxSink<WatchEvent> sink;
     private final ClientBytes.Share unread;
 
@@ -53,6 +56,7 @@ final class Watcher {
     /** Creates a watcher for the changes from the revision {@code next} on. */
     Watcher(
             ByteString prefix,
+            KeyFilter filter,
             long next,
             FluxSink<WatchEvent> sink,
             ClientBytes.Share unread,
@@ -60,12 +64,29 @@ final class Watcher {
         this.unread = unread;
         this.largeEvents = largeEvents;
         this.prefix = prefix;
+        this.filter = filter;
         this.next = next;
         this.sink = sink;
     }
 
     ByteString prefix() {
         return prefix;
+    }
+
+    boolean wants(Change change) {
+        return change.key().startsWith(prefix) && filter.shows(change.key());
+    }
+
+    /** Whether this watcher gets a later change of the same transaction. Only a watcher with hidden keys has to look ahead for that. */
+    private boolean isFollowed(Change change, LongFunction<@Nullable Change> changes) {
+        Change latest = change;
+        while (!latest.key().startsWith(prefix) || latest.isFollowedUnder(prefix)) {
+            latest = filter.showsAll() ? null : changes.apply(latest.revision() + 1);
+            if (latest == null || wants(latest)) { // if the change is forgotten, the watcher is cut off there
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns the first revision that this watcher has not seen. */
@@ -114,8 +135,9 @@ final class Watcher {
      * demand, no memory, or no room in the batch.
      *
      * @param room the memory that a batch of several changes may take
+     * @param changes finds a change by its revision
      */
-    boolean collect(Change change, long room) {
+    boolean collect(Change change, long room, LongFunction<@Nullable Change> changes) {
         long bytes = OVERHEAD_BYTES + change.contentBytes();
         if (batch.isEmpty()) {
             if (!hasDemand()) {
@@ -128,7 +150,7 @@ final class Watcher {
         if (!reserve(change, bytes)) {
             return false;
         }
-        batch.add(new WatchEvent.Changed(change, change.isFollowedUnder(prefix)));
+        batch.add(new WatchEvent.Changed(change, isFollowed(change, changes)));
         batchBytes += bytes;
         shown = change.revision();
         pass(shown);

@@ -3,6 +3,7 @@ package io.reactorraft.server.store;
 import com.google.protobuf.ByteString;
 import io.reactorraft.RaftException;
 import io.reactorraft.coordination.internal.store.Change;
+import io.reactorraft.coordination.internal.store.KeyFilter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -162,7 +163,12 @@ public final class Watches {
      * @param client an object that is equal for all watches of one client
      */
     public Flux<WatchEvent> watch(ByteString prefix, long from, Object client, Delivery delivery) {
-        return Flux.create(sink -> enter(prefix, from, client, delivery, sink), FluxSink.OverflowStrategy.ERROR);
+        return watch(prefix, KeyFilter.ALL, from, client, delivery);
+    }
+
+    /** The same for only those keys that the filter shows. */
+    public Flux<WatchEvent> watch(ByteString prefix, KeyFilter shown, long from, Object client, Delivery delivery) {
+        return Flux.create(sink -> enter(prefix, shown, from, client, delivery, sink), FluxSink.OverflowStrategy.ERROR);
     }
 
     /** Fails with {@link RaftException.Overloaded} if the client can have no further watch. Any thread. */
@@ -183,7 +189,13 @@ public final class Watches {
         byClient.computeIfPresent(client, (same, open) -> open == 1 ? null : Integer.valueOf(open - 1));
     }
 
-    private void enter(ByteString prefix, long from, Object client, Delivery delivery, FluxSink<WatchEvent> sink) {
+    private void enter(
+            ByteString prefix,
+            KeyFilter shown,
+            long from,
+            Object client,
+            Delivery delivery,
+            FluxSink<WatchEvent> sink) {
         try {
             requireRoom(count.incrementAndGet(), byClient.merge(client, 1, Integer::sum));
         } catch (RaftException.Overloaded full) {
@@ -194,8 +206,8 @@ public final class Watches {
         backlog.expectWatcher();
         long settled = history.settled();
         long next = from != 0 ? from : settled == History.LOADING ? Watcher.FROM_NOW_ON : settled + 1;
-        Watcher watcher =
-                new Watcher(prefix, next, sink, clients.share(), delivery == Delivery.SLICED ? largeEvents : null);
+        Watcher watcher = new Watcher(
+                prefix, shown, next, sink, clients.share(), delivery == Delivery.SLICED ? largeEvents : null);
         if (from != 0 && !reaches(from)) {
             watcher.cut(); // the backlog must not show a new watch what a compaction has removed
         }
@@ -289,9 +301,9 @@ public final class Watches {
                 }
                 return true;
             }
-            if (!change.key().startsWith(watcher.prefix())) {
+            if (!watcher.wants(change)) {
                 watcher.pass(change.revision());
-            } else if (!watcher.collect(change, clients.roomForBatch(count.get()))) {
+            } else if (!watcher.collect(change, clients.roomForBatch(count.get()), this::changeAt)) {
                 return watcher.hasBatch();
             }
         }
@@ -359,13 +371,13 @@ public final class Watches {
 
     private void offer(Change change, List<Watcher> served) {
         for (Watcher watcher : live.under(change.key())) {
-            if (change.revision() < watcher.next() || watcher.isOver()) {
+            if (change.revision() < watcher.next() || watcher.isOver() || !watcher.wants(change)) {
                 continue;
             }
             if (!watcher.hasBatch()) {
                 served.add(watcher);
             }
-            if (!watcher.collect(change, clients.roomForBatch(count.get()))) {
+            if (!watcher.collect(change, clients.roomForBatch(count.get()), this::changeAt)) {
                 live.remove(watcher);
                 watcher.fallBehind(change.revision());
             }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Time plays no part. Beyond a limit, the least recently used writer ends. All changes of an ended writer are refused, so none is made
  * twice. The limits are rules: replicas must agree on them.
  *
- * <p>Apply thread only, but for {@link #size} and {@link #openerOf}; a function of the log alone.
+ * <p>Apply thread only, but for the methods that say "Any thread"; a function of the log alone.
  */
 final class Writers {
 
@@ -34,11 +34,18 @@ final class Writers {
     /** The limit on the results of all writers together. A result takes about 200 bytes. */
     static final int MAX_RESULTS = 100_000;
 
+    /** The share of a caller with prefixes. These two are no rules: the member that proposes closes the caller's {@link #surplusOf}. */
+    static final int MAX_WRITERS_OF_CALLER = MAX_WRITERS / 4;
+
+    static final int MAX_RESULTS_OF_CALLER = MAX_RESULTS / 4;
+
     private static final int WRITER_DOMAIN = 8;
 
     private final LinkedHashMap<Long, Writer> writers = new LinkedHashMap<>(); // the least recently used first
     /** Replicas of release 0.8 keep no openers. So no result depends on them, and they are not hashed. */
     private final Map<Long, Long> openers = new ConcurrentHashMap<>();
+
+    private final Map<Long, Usage> byOpener = new ConcurrentHashMap<>();
 
     private int results;
     private volatile int size;
@@ -47,6 +54,15 @@ final class Writers {
     private static final class Writer {
         private final TreeMap<Long, NumberedResult> results = new TreeMap<>();
         private long settled;
+    }
+
+    private record Usage(int writers, int results) {
+        static final Usage NONE = new Usage(0, 0);
+
+        @Nullable
+        Usage plus(Usage more) {
+            return writers + more.writers == 0 ? null : new Usage(writers + more.writers, results + more.results);
+        }
     }
 
     /** How many writers are open. Any thread. */
@@ -60,16 +76,45 @@ final class Writers {
         return openers.get(id);
     }
 
+    /** Whether this caller has more writers or results than its share. Any thread. */
+    boolean exceedsShare(long opener) {
+        Usage usage = byOpener.getOrDefault(opener, Usage.NONE);
+        return usage.writers > MAX_WRITERS_OF_CALLER || usage.results > MAX_RESULTS_OF_CALLER;
+    }
+
+    /** The caller's least recently used writer whose end brings the caller nearer to its share, or 0 if the caller is within its share. */
+    long surplusOf(long opener) {
+        if (!exceedsShare(opener)) {
+            return 0;
+        }
+        boolean hasTooMany = byOpener.getOrDefault(opener, Usage.NONE).writers > MAX_WRITERS_OF_CALLER;
+        return writers.entrySet().stream()
+                .filter(each -> openers.getOrDefault(each.getKey(), 0L) == opener)
+                .filter(each -> hasTooMany || !each.getValue().results.isEmpty())
+                .mapToLong(Map.Entry::getKey)
+                .findFirst()
+                .orElse(0);
+    }
+
+    private void count(long id, int moreWriters, int moreResults) {
+        results += moreResults;
+        byOpener.merge(openers.getOrDefault(id, 0L), new Usage(moreWriters, moreResults), Usage::plus);
+    }
+
     void open(long id, long opener) {
-        writers.putIfAbsent(id, new Writer());
-        openers.putIfAbsent(id, opener);
+        if (writers.putIfAbsent(id, new Writer()) == null) {
+            openers.put(id, opener);
+            count(id, 1, 0);
+        }
         keepLimits();
     }
 
     void close(long id) {
         Writer closed = writers.remove(id);
+        if (closed != null) {
+            count(id, -1, -closed.results.size());
+        }
         openers.remove(id);
-        results -= closed == null ? 0 : closed.results.size();
         size = writers.size();
     }
 
@@ -80,7 +125,7 @@ final class Writers {
             return refused(Outcome.WRITER_ENDED);
         }
         writers.put(numbered.getWriter(), writer);
-        settle(writer, numbered.getSettled());
+        settle(numbered.getWriter(), writer, numbered.getSettled());
         long number = numbered.getNumber();
         if (number <= writer.settled) {
             return refused(Outcome.NUMBER_SETTLED);
@@ -102,16 +147,16 @@ final class Writers {
                         .setFingerprint(fingerprint)
                         .setResult(result)
                         .build());
-        results++;
+        count(numbered.getWriter(), 0, 1);
         keepLimits();
         return result;
     }
 
-    private void settle(Writer writer, long settled) {
+    private void settle(long id, Writer writer, long settled) {
         writer.settled = Math.max(writer.settled, settled);
         while (!writer.results.isEmpty() && writer.results.firstKey() <= writer.settled) {
             writer.results.pollFirstEntry();
-            results--;
+            count(id, 0, -1);
         }
     }
 
@@ -146,13 +191,14 @@ final class Writers {
         stored.getResultsList().forEach(result -> writer.results.put(result.getNumber(), result));
         writers.put(stored.getId(), writer);
         openers.put(stored.getId(), stored.getOpener());
-        results += writer.results.size();
+        count(stored.getId(), 1, writer.results.size());
         size = writers.size();
     }
 
     void clear() {
         writers.clear();
         openers.clear();
+        byOpener.clear();
         results = 0;
         size = 0;
     }

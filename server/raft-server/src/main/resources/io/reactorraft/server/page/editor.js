@@ -252,7 +252,9 @@ async function change(key, request) {
 
 function requireWritable(key) {
   if (!rights.mayWrite(key)) {
-    throw new Error(`Your token may write only keys that begin with ${rights.writable().map(prefix => `“${prefix}”`).join(' or ')}.`);
+    const prefixes = rights.writable().map(prefix => `“${prefix}”`).join(' or ');
+    const names = rights.writableNames().map(name => `, and the key “${name}”`).join('');
+    throw new Error(`Your token may write only keys that begin with ${prefixes}${names}.`);
   }
 }
 

@@ -18,8 +18,11 @@ function nameOf(entry) {
 }
 
 function about(entry) {
-  if ('key' in entry) {
+  if ('revision' in entry) {
     return `${size(entry.bytes)}, revision ${whole(entry.revision)}`;
+  }
+  if ('key' in entry) {
+    return `key, ${rights.mayWrite(entry.key) ? 'read and write' : 'read-only'}`;
   }
   const kind = entry.folder.endsWith('/') ? 'folder' : 'keys that begin like this';
   if (!rights.hasPrefixes()) {
@@ -48,7 +51,9 @@ function item(entry, listed) {
 
 // The server lists nothing above or beside a token's prefixes, so the page shows the prefixes themselves there.
 function ownPrefixes(listed) {
-  const rows = rights.readable().filter(each => each.startsWith(listed.prefix)).map(folder => item({ folder }, listed));
+  const rows = [...rights.readableNames(), ...rights.readable()].sort()
+    .filter(each => each.startsWith(listed.prefix))
+    .map(each => item(each.endsWith('/') ? { folder: each } : { key: each }, listed));
   const note = rows.length === 0 ? 'Your token gives no access to keys that begin like this.' : 'Your token gives access to:';
   return { rows, note, next: null };
 }

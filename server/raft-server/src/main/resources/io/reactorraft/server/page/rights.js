@@ -3,16 +3,25 @@
 import { grants } from './caller.js';
 
 // Sorted, so a prefix stands before the longer prefixes that it covers.
-function prefixes(hasRole) {
-  return [...new Set(grants().filter(each => hasRole(each.role)).map(each => each.prefix))].sort();
+function granted(field, hasRole) {
+  return [...new Set(grants().filter(each => hasRole(each.role)).flatMap(each => each[field] ?? []))].sort();
 }
 
 export function readable() {
-  return prefixes(() => true);
+  return granted('prefix', () => true);
 }
 
 export function writable() {
-  return prefixes(role => role !== 'read');
+  return granted('prefix', role => role !== 'read');
+}
+
+// A role for "orders" covers that exact name beside the prefix "orders/". The server also lists such a name as a prefix.
+export function readableNames() {
+  return granted('name', () => true);
+}
+
+export function writableNames() {
+  return granted('name', role => role !== 'read');
 }
 
 export function hasPrefixes() {
@@ -20,7 +29,7 @@ export function hasPrefixes() {
 }
 
 export function isAdmin() {
-  return prefixes(role => role === 'admin').includes('');
+  return granted('prefix', role => role === 'admin').includes('');
 }
 
 // That includes the metrics, and all jobs, locks and sessions.
@@ -30,9 +39,9 @@ export function mayReadAll() {
 
 // Both take a key, the beginning of keys, or the id of a job.
 export function mayRead(name) {
-  return readable().some(prefix => name.startsWith(prefix));
+  return readableNames().includes(name) || readable().some(prefix => name.startsWith(prefix));
 }
 
 export function mayWrite(name) {
-  return writable().some(prefix => name.startsWith(prefix));
+  return writableNames().includes(name) || writable().some(prefix => name.startsWith(prefix));
 }

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** A server on which the team "billing" has keys, locks, a session and a job, and the team "orders" has a token with prefixes. */
@@ -124,6 +125,14 @@ public final class TwoTeams implements AutoCloseable {
         synchronized (logged) {
             return logged.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
         }
+    }
+
+    public JsonNode read(String token, String path) {
+        return succeed(token, "GET", path, "").json();
+    }
+
+    public void transact(String body) {
+        succeed("root", "POST", "/v1/transactions", body);
     }
 
     long openSession(String token, String client) {

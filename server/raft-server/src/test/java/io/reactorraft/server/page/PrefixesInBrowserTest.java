@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 class PrefixesInBrowserTest extends InBrowser {
 
     private static final String ORDERS = "orders read:config/orders/,write:services/orders/,write:flags/orders orders";
-    private static final String FOLDERS = "config/orders/\nflags/orders/\nservices/orders/";
+    private static final String FOLDERS = "config/orders/\nflags/orders\nflags/orders/\nservices/orders/";
 
     @TempDir
     Path directory;
@@ -77,7 +77,8 @@ class PrefixesInBrowserTest extends InBrowser {
         visit("");
         browser.await("#key-list a", FOLDERS);
         assertThat(browser.text("#key-list .about").lines())
-                .containsExactly("folder, read-only", "folder, read and write", "folder, read and write");
+                .containsExactly(
+                        "folder, read-only", "key, read and write", "folder, read and write", "folder, read and write");
         browser.await("#sessions .note", "No session that your token may see is open.");
         browser.await("#figures dt", "Entries\nApplied");
         keepPicture("own-folders", 1280);
@@ -111,6 +112,17 @@ class PrefixesInBrowserTest extends InBrowser {
     }
 
     @Test
+    void theExactNameOfAPrefixIsOfferedAsAKey() {
+        guarded.put("/v1/kv/flags/orders", "1", "Authorization", "Bearer root");
+        visit("");
+        browser.await("#key-list .key", "flags/orders");
+        click("#key-list .key");
+        browser.await("#editor[open] #about-value", "revision 5");
+        closeWith("save");
+        browser.await("#keys-done", "Saved");
+    }
+
+    @Test
     void keysOutsideThePrefixesAreExplainedWithoutARequest() {
         visit("#key=config/billing/url");
         browser.await("#editor[open] #editor-note", "Your token gives no access to this key.");
@@ -123,7 +135,9 @@ class PrefixesInBrowserTest extends InBrowser {
         browser.evaluate("document.activeElement.select()");
         browser.type("config/orders/new");
         click("#save");
-        browser.await("#editor-note", "may write only keys that begin with “flags/orders/” or “services/orders/”.");
+        browser.await(
+                "#editor-note",
+                "may write only keys that begin with “flags/orders/” or “services/orders/”, and the key “flags/orders”.");
     }
 
     @Test

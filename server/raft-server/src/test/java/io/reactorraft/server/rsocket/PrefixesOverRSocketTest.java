@@ -167,8 +167,10 @@ class PrefixesOverRSocketTest {
                 done coordination.ask holder {name:'orders'}
                 forbidden kv.put {'key':'orders-archive/2026','text':'1'}
                 forbidden kv.get {'key':'config-of-billing'}
-                forbidden kv.range {'prefix':'orders'}
-                forbidden watch {'prefix':'orders','from':1}
+                done kv.range {'prefix':'orders'}
+                done watch {'prefix':'orders','from':1}
+                forbidden kv.range {'prefix':'order'}
+                forbidden watch {'prefix':'orders-','from':1}
                 forbidden kv.transaction {'then':[{'deletePrefix':'orders'}]}
                 forbidden kv.transaction {'if':[{'key':'orders2','exists':true}],'then':[]}
                 forbidden coordination.ask holder {name:'orders-archive'}
@@ -179,6 +181,57 @@ class PrefixesOverRSocketTest {
                 """);
 
         assertThat(teams.stateOfOthers()).isEqualTo(before);
+    }
+
+    @Test
+    void theExactNameAsAPrefixShowsOnlyWhatTheCallerMayRead() throws IOException {
+        token = "root";
+        walk("done kv.transaction {'then':[{'put':'orders','text':''},{'put':'ordersSECRET','text':''}]}");
+        token = "slashless";
+
+        assertThat(outcome("kv.range", "{'prefix':'orders','limit':1}")).contains("\"orders\"", "\"more\":true");
+        assertThat(outcome("kv.range", "{'prefix':'orders','limit':1,'after':'orders'}"))
+                .contains("\"orders/a\"", "\"more\":false")
+                .doesNotContain(TwoTeams.SECRETS);
+        assertThat(teams.read("slashless", "/v1/kv?prefix=orders&fold=true").findValuesAsString("key"))
+                .containsExactly("orders");
+        assertThat(teams.read("slashless", "/v1/access").path("prefixes").findValuesAsString("name"))
+                .containsExactly("config", "orders");
+    }
+
+    @Test
+    void aWatchOfTheExactNameShowsNoTraceOfOtherKeys() throws IOException {
+        token = "slashless";
+        StepVerifier.create(send("watch", "{'prefix':'orders','from':1}")
+                        .map(ByteString::toStringUtf8)
+                        .filter(event -> !event.contains("bookmark")))
+                .assertNext(event -> assertThat(event).contains("\"orders/a\""))
+                .then(() -> teams.transact("""
+                        {'then':[{'put':'orders-SECRET','text':''},{'put':'orders','text':''},{'put':'orders2','text':''},
+                                 {'put':'other','text':''},{'put':'orders/b','text':''},{'put':'orders3','text':''}]}"""))
+                .assertNext(event -> assertThat(event).contains("\"orders\"", "\"more\":true"))
+                .assertNext(event -> assertThat(event).contains("\"orders/b\"").doesNotContain("\"more\":true"))
+                .thenCancel()
+                .verify(SOON);
+    }
+
+    @Test
+    @Tag("slow")
+    void aTeamWithTooManyWritersLosesItsOwn() throws IOException {
+        token = "billing";
+        String ofBilling = openWriter();
+        token = "orders";
+        String oldest = openWriter();
+        Flux.range(0, 5_000).flatMap(_ -> opening(), 100).blockLast(SOON);
+
+        walk("writer-ended kv.put {'key':'orders/b','text':'1','writer':" + oldest + ",'number':1}");
+        walk("done kv.put {'key':'orders/b','text':'1','writer':" + openWriter() + ",'number':1}");
+        token = "billing";
+        walk("done kv.put {'key':'billing/b','text':'1','writer':" + ofBilling + ",'number':1}");
+    }
+
+    private Flux<ByteString> opening() {
+        return Mono.fromCallable(() -> send("writer.open", "{}")).flatMapMany(answer -> answer);
     }
 
     @ParameterizedTest

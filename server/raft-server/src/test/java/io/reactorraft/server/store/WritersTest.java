@@ -165,4 +165,33 @@ class WritersTest {
     private static List<ByteBuffer> buffers(Flux<ByteBuffer> snapshot) {
         return snapshot.toStream().toList();
     }
+
+    @Test
+    void aCallerWithTooManyResultsLosesItsOldestWriterThatHasResults() {
+        Writers writers = new Writers();
+        writers.open(1, 40);
+        writers.open(2, 41);
+        writers.open(3, 41);
+        writers.open(4, 41);
+        leaveUnsettled(writers, 1, 1);
+        leaveUnsettled(writers, 3, Writers.MAX_RESULTS_OF_CALLER / 2);
+        leaveUnsettled(writers, 4, Writers.MAX_RESULTS_OF_CALLER / 2);
+        assertThat(writers.surplusOf(41)).isZero();
+
+        leaveUnsettled(writers, 4, Writers.MAX_RESULTS_OF_CALLER / 2 + 1);
+        Writers restored = new Writers();
+        writers.capture().forEach(restored::add);
+        assertThat(restored.surplusOf(40)).isZero();
+        assertThat(restored.surplusOf(41)).isEqualTo(3);
+
+        restored.close(3);
+        assertThat(restored.exceedsShare(41)).isFalse();
+    }
+
+    private static void leaveUnsettled(Writers writers, long writer, int count) {
+        Command put = put("k", "");
+        for (long number = 1; number <= count; number++) {
+            writers.once(Commands.numbered(writer, number, 0, put).getNumbered(), _ -> Result.getDefaultInstance());
+        }
+    }
 }

@@ -2,6 +2,7 @@ package io.reactorraft.coordination.internal.store;
 
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -14,10 +15,21 @@ public final class StoreView {
 
     private final long revision;
     private final SortedTree tree;
+    private final KeyFilter filter;
 
     public StoreView(long revision, SortedTree tree) {
+        this(revision, tree, KeyFilter.ALL);
+    }
+
+    private StoreView(long revision, SortedTree tree, KeyFilter filter) {
         this.revision = revision;
         this.tree = tree;
+        this.filter = filter;
+    }
+
+    /** The same view, whose ranges have only the keys that the filter shows. */
+    public StoreView listing(KeyFilter shown) {
+        return new StoreView(revision, tree, shown);
     }
 
     /** An entry of a range. */
@@ -58,6 +70,10 @@ public final class StoreView {
             Versioned value = node.value();
             if (!key.startsWith(prefix)) {
                 break;
+            }
+            if (!filter.shows(key)) {
+                rest = filter.nextAfter(key).map(next -> from(next, null)).orElseGet(Collections::emptyIterator);
+                continue;
             }
             long more = key.size() + (long) value.value().size();
             if (entries.size() >= maxEntries || (bytes + more > maxBytes && !entries.isEmpty())) {
