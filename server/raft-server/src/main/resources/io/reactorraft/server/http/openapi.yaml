@@ -1355,8 +1355,9 @@ components:
     PutEncodedText:
       type: object
       description: >-
-        Sets a key to a text in base64 with padding. A `value` that may be plain text is refused: one that is a word or a number, or does not
-        decode to text. Prefer `text` or `base64`, which take every value. It may have either `ttl` or `session`.
+        Sets a key to a text in base64 with padding. A `value` that may be plain text is refused: one that does not decode to text, or
+        that has no padding and is a word, a number, or 1 to 15 characters long. Prefer `text` or `base64`, which take every value.
+        It may have either `ttl` or `session`.
       additionalProperties: false
       required: [put, value]
       properties:
@@ -1696,6 +1697,7 @@ components:
       required: [prefix, role]
       properties:
         prefix: {type: string}
+        name: {type: string, description: "The one name that the role also covers, if the prefix was given without its last slash."}
         role: {$ref: '#/components/schemas/AccessRole'}
     Status:
       type: object

@@ -137,7 +137,7 @@ class OpenApiAnswersTest {
                 {'if':   [{'key':'a/b','revision':1}, {'key':'c','exists':false}, {'key':'owned','session':%d},
                           {'lock':'stock','fence':%d}],
                  'then': [{'deletePrefix':'a/'}, {'delete':'b'}, {'put':'c','base64':'5432','ttl':'6m'},
-                          {'put':'d','text':'tea','session':%d}, {'put':'encoded','value':'dGVh'}]}
+                          {'put':'d','text':'tea','session':%d}, {'put':'encoded','value':'dGU='}]}
                 """.formatted(session, fence, session);
         json(200, "POST /v1/transactions", transaction);
         json(412, "POST /v1/transactions", transaction);

@@ -35,7 +35,7 @@ class TransactionRoutesTest {
 
     @Test
     void aValueThatMayBePlainTextIsRefusedWithTheRightFields() {
-        for (String value : List.of("5432", "true", "anon", "hello", "/w==")) {
+        for (String value : List.of("5432", "true", "anon", "hello", "/w==", "250m", "UTF8", "SHA1", "en01")) {
             assertThat(post("{'then':[{'put':'a','value':'" + value + "'}]}")
                             .isProblem(400, "invalid", "no")
                             .path("detail")
@@ -45,8 +45,8 @@ class TransactionRoutesTest {
         }
         assertThat(server.store.revision()).isZero();
 
-        post("{'then':[{'put':'a','text':'5432'},{'put':'b','base64':'5432'},{'put':'c','value':'ZGIy'}]}");
-        assertThat(server.get("/v1/kv").json().findValuesAsString("value")).containsExactly("NTQzMg==", "5432", "ZGIy");
+        post("{'then':[{'put':'a','text':'5432'},{'put':'b','base64':'5432'},{'put':'c','value':'ZGI='}]}");
+        assertThat(server.get("/v1/kv").json().findValuesAsString("value")).containsExactly("NTQzMg==", "5432", "ZGI=");
     }
 
     @Test

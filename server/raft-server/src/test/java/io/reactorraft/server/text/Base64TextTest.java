@@ -24,6 +24,11 @@ class Base64TextTest {
                 "Passw0rd",
                 "/var/log",
                 "db2",
+                "250m",
+                "UTF8",
+                "SHA1",
+                "en01",
+                "ZGIyZGIyZGIy",
                 "k3/x9w=="
             })
     void plainTextThatIsValidBase64IsRecognized(String text) {
@@ -31,7 +36,7 @@ class Base64TextTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "db2", "5432", "öl", "日本", "a\r\n", "\0"})
+    @ValueSource(strings = {"", "db", "5432", "ö", "日本日本", "ab\r\n", "\0", "twelve bytes"})
     void encodedTextIsNotSuspected(String text) {
         assertThat(isEncodedText(Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8))))
                 .isTrue();

@@ -17,7 +17,16 @@ final class BinaryFlag {
 
     /** Throws an {@link IllegalArgumentException} unless the value is text, or the flag is set. The message does not show the value. */
     void check(String base64, ByteString decoded) {
-        if (!isSet && !Base64Text.isEncodedText(base64, decoded)) {
+        require(Base64Text.isEncodedText(base64, decoded));
+    }
+
+    /** Consul has no field for plain text, so nearly every export has short values without padding. */
+    void checkOfConsul(String base64, ByteString decoded) {
+        require(Base64Text.isProbablyEncodedText(base64, decoded));
+    }
+
+    private void require(boolean isEncodedText) {
+        if (!isSet && !isEncodedText) {
             throw new IllegalArgumentException("'value' is read as base64, but may be plain text: write plain"
                     + " text as 'text', or add --binary if the value is really base64");
         }

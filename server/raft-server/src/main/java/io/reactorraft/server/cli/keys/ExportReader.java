@@ -185,7 +185,7 @@ final class ExportReader {
             return;
         }
         // People and scripts also write Consul's format by hand, and nothing tells such a file from an export.
-        options.binary.check(entry.path("value").asString(""), value);
+        options.binary.checkOfConsul(entry.path("value").asString(""), value);
         if (EntryFields.isSet(entry, "flags")) {
             remarks.add(Kind.FLAGS, name);
         }
