@@ -16,6 +16,7 @@ import io.reactorraft.coordination.internal.store.Versioned;
 import io.reactorraft.coordination.internal.store.proto.Command;
 import io.reactorraft.coordination.internal.store.proto.Condition;
 import io.reactorraft.coordination.internal.store.proto.Result;
+import io.reactorraft.core.LogView;
 import io.reactorraft.spi.LogStore;
 import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import io.reactorraft.testkit.internal.memory.InMemoryDisk;
@@ -27,11 +28,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** A restored or forced cluster gives out no revision that a client may have seen with another value. */
@@ -133,6 +136,29 @@ class RevisionsAfterRecoveryTest {
                 .isEqualTo(next + 1);
     }
 
+    /** The manual's steps before a rollback: a member of release 0.8 halts if it is sent the leap. */
+    @Test
+    @Tag("slow")
+    void theLeapLeavesTheLogAtASecondSnapshotAfterFiveThousandWrites() {
+        InMemoryDisk disk = new InMemoryDisk();
+        run(member(disk, new InMemoryLogStore(disk)), node -> put(node, "10"));
+        long last = lastIndex(disk);
+        long leap = last + 2;
+
+        run(
+                member(disk, new InMemoryLogStore(disk)).forceNewCluster("n1", last, line -> {}),
+                node -> put(node, "9").delayUntil(_ -> node.snapshot()));
+        assertThat(readLog(disk, LogView::firstIndex)).isLessThanOrEqualTo(leap);
+
+        run(
+                member(disk, new InMemoryLogStore(disk)),
+                node -> Flux.range(0, 5_000)
+                        .flatMap(_ -> put(node, "8"), 100)
+                        .last()
+                        .delayUntil(_ -> node.snapshot()));
+        assertThat(readLog(disk, LogView::firstIndex)).isGreaterThan(leap);
+    }
+
     private RaftNodeBuilder<Command, Result> member(InMemoryDisk disk, LogStore log) {
         return RaftNode.builder("n1", new KeyValueStore())
                 .dataDir(directory)
@@ -158,11 +184,15 @@ class RevisionsAfterRecoveryTest {
     }
 
     private long lastIndex(InMemoryDisk disk) {
+        return readLog(disk, LogView::lastIndex);
+    }
+
+    private long readLog(InMemoryDisk disk, ToLongFunction<LogView> index) {
         LogStore log = new InMemoryLogStore(disk);
         log.open(directory, "default", "n1").block(SOON);
-        long last = log.view("default").lastIndex();
+        long found = index.applyAsLong(log.view("default"));
         log.close().block(SOON);
-        return last;
+        return found;
     }
 
     private static LogStore failingAfter(int appends, LogStore log) {
