@@ -59,6 +59,7 @@ class ServiceCertificateTest {
         };
         RaftNode<Void, Void> node = RaftNode.builder(service)
                 .address(address)
+                .stateMayBeLost()
                 .settle(Duration.ofSeconds(1))
                 .dataDir(directory)
                 .transports(() -> new RSocketTransport(config))

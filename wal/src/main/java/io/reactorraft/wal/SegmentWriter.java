@@ -119,10 +119,11 @@ final class SegmentWriter implements AutoCloseable {
     static SingleChronicleQueue build(SingleChronicleQueueBuilder builder) {
         SingleChronicleQueue queue = builder.build();
         if (queue.metaStore() instanceof SingleTableStore<?> metadata) {
-            MappedBytes bytes = metadata.bytes();
-            bytes.mappedFile().syncMode(SyncMode.NONE);
-            if (bytes.bytesStore() instanceof MappedBytesStore mapping) {
-                mapping.syncMode(SyncMode.NONE);
+            try (MappedBytes bytes = metadata.bytes()) { // a new view, which keeps the file open
+                bytes.mappedFile().syncMode(SyncMode.NONE);
+                if (bytes.bytesStore() instanceof MappedBytesStore mapping) {
+                    mapping.syncMode(SyncMode.NONE);
+                }
             }
         }
         return queue;

@@ -69,8 +69,14 @@ class AddressesOfMembersTest {
 
     @Test
     void aNodeWithDiscoveryIsRefusedAsWell() {
-        refused(RaftNode.builder(NOBODY).address(URL), "address", "leave out http://");
-        refused(RaftNode.builder(NOBODY).transports(RSocketTransport::new).listen("0.0.0.0"), "listen", "add the port");
+        refused(RaftNode.builder(NOBODY).stateMayBeLost().address(URL), "address", "leave out http://");
+        refused(
+                RaftNode.builder(NOBODY)
+                        .stateMayBeLost()
+                        .transports(RSocketTransport::new)
+                        .listen("0.0.0.0"),
+                "listen",
+                "add the port");
     }
 
     @Test
