@@ -208,7 +208,7 @@ class RunOutcomesTest {
         assertThat(calls).startsWith("scheduling-raft-1", "raft-job-stand-in");
 
         hang.release();
-        await("the thread is back", () -> calls.lastIndexOf("scheduling-1") > 0);
+        await("the thread is back", () -> calls.lastIndexOf("scheduling-raft-1") > 0);
     }
 
     @Test
