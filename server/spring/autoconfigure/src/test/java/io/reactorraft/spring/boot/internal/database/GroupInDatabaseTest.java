@@ -216,7 +216,7 @@ class GroupInDatabaseTest {
         SwitchedSource source = new SwitchedSource(database.plain);
         source.goAway();
         APPLICATION.withBean(DataSource.class, () -> source).run(context -> {
-            awaitWaiting(context);
+            awaitReason(context, HealthReport.Status.OUT_OF_SERVICE); // it is not ready yet
             source.isAway = false;
             awaitGroup(context);
         });
@@ -239,7 +239,7 @@ class GroupInDatabaseTest {
                 .run(context -> {
                     Soon.until("it leads", () -> grants.size() == 1);
                     source.goAway();
-                    awaitWaiting(context);
+                    awaitReason(context, HealthReport.Status.WAITING);
                     Soon.until(
                             "it leads no longer",
                             () -> !context.getBean(RaftLeadership.class).isLeader());
@@ -249,10 +249,10 @@ class GroupInDatabaseTest {
                 });
     }
 
-    private static void awaitWaiting(ApplicationContext context) throws Exception {
-        Soon.until("health waits, and says why", () -> {
+    private static void awaitReason(ApplicationContext context, HealthReport.Status status) throws Exception {
+        Soon.until("health is " + status + ", and says why", () -> {
             HealthReport health = health(context);
-            return health.status() == HealthReport.Status.WAITING
+            return health.status() == status
                     && String.valueOf(health.details().get("reason")).contains("switched off");
         });
     }
