@@ -43,6 +43,7 @@ class OperationsPageTest {
             "Move to another deployment mode",
             "Recover from a lost majority in an application",
             "Recover from a lost majority in Kubernetes",
+            "Members of release 0.8 after a recovery",
             "Skip a command");
 
     private static final Duration SOON = Duration.ofMinutes(2);

@@ -1,6 +1,7 @@
 package io.reactorraft.spring.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.springframework.test.web.servlet.request.MockMvcRequestBuilders.post;
 import static org.springframework.test.web.servlet.result.MockMvcResultMatchers.content;
 import static org.springframework.test.web.servlet.result.MockMvcResultMatchers.header;
@@ -91,8 +92,8 @@ class MvcHandlerTest {
     }
 
     @Test
-    void aFollowerRefusesTheRequestAndSkipsADirectCall(
-            @Autowired WebApplicationContext context, @Autowired TestRaft raft) throws Exception {
+    void aFollowerRefusesTheRequestAndADirectCall(@Autowired WebApplicationContext context, @Autowired TestRaft raft)
+            throws Exception {
         MockMvc mvc = MockMvcBuilders.webAppContextSetup(context).build();
         mvc.perform(post("/imports")).andExpectAll(status().isOk(), content().string("done"));
 
@@ -106,6 +107,6 @@ class MvcHandlerTest {
                         content().json("{'applied':'no','leader':'n2'}"));
         mvc.perform(post("/lenient"))
                 .andExpectAll(status().isServiceUnavailable(), header().string("Retry-After", "1"));
-        assertThat(context.getBean(Imports.class).add()).isNull();
+        assertThatThrownBy(context.getBean(Imports.class)::add).isInstanceOf(RaftException.NotLeader.class);
     }
 }

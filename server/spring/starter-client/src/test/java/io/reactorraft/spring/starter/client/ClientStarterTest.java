@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.reactorraft.Codec;
 import io.reactorraft.Leadership;
+import io.reactorraft.RaftException;
 import io.reactorraft.RaftNode;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.spring.LeaderOnly;
@@ -132,7 +133,8 @@ class ClientStarterTest {
                 await(() -> led.leaderId().equals(follower.current().leaderId()));
                 assertThat(follower.current().term()).isEqualTo(led.term());
                 assertThat(firstJobs.plain().block(SOON)).isEqualTo("ran");
-                assertThat(second.getBean(Jobs.class).plain().block(SOON)).isNull();
+                assertThatThrownBy(() -> second.getBean(Jobs.class).plain().block(SOON))
+                        .isInstanceOf(RaftException.NotLeader.class);
                 assertThat(leading(foreign).leaderId()).isNotEqualTo(led.leaderId());
                 shareLocksAndMapsOnlyInOneNamespace(first, second, foreign);
                 showsHealthAndMeters(first);
