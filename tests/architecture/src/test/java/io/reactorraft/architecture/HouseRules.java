@@ -20,8 +20,8 @@ final class HouseRules {
     private static final String STORE = "io.reactorraft.coordination.internal.store";
 
     /** What the server may use of that package outside its own store, with their nested types. The messages of {@code kv.proto} come on top. */
-    private static final List<String> API_OF_THE_STORE =
-            List.of("Change", "Commands", "Key", "Lifetime", "PathRule", "StoreView", "Transactions", "Versioned");
+    private static final List<String> API_OF_THE_STORE = List.of(
+            "Change", "Commands", "Key", "KeyFilter", "Lifetime", "PathRule", "StoreView", "Transactions", "Versioned");
 
     static final ArchRule QUORUM_KNOWS_THE_JDK_ALONE = classes()
             .that()
