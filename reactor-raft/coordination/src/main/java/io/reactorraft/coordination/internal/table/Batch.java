@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The transactions that share one log entry. Each function sees the snapshot, and the writes of the functions before it. So a hot row takes
@@ -25,9 +26,10 @@ final class Batch {
     static final int MAX_BYTES = 256 << 10;
 
     private final RowSnapshot snapshot;
-    private final Instant now;
     private final List<Outcome<?>> outcomes = new ArrayList<>();
     private final NavigableMap<byte[], Pending> pending = new TreeMap<>(Arrays::compareUnsigned);
+    private Instant now;
+    private long nowNanos;
     private SortedTree tree;
     private int outcomesInTree;
     private int bytes;
@@ -36,9 +38,11 @@ final class Batch {
     /** The latest write of a key, and the place of its transaction in the batch. */
     record Pending(RowWrite write, int writer) {}
 
-    Batch(RowSnapshot snapshot, Instant now) {
+    /** @param nowNanos when the group's time was {@code now}, by the clock of deadlines */
+    Batch(RowSnapshot snapshot, Instant now, long nowNanos) {
         this.snapshot = snapshot;
         this.now = now;
+        this.nowNanos = nowNanos;
         this.tree = snapshot.tree();
     }
 
@@ -48,6 +52,19 @@ final class Batch {
 
     Instant now() {
         return now;
+    }
+
+    /** A call may join the batch long after its time was read. With that time, the call's timers would run early. */
+    void advanceTo(long nanos) {
+        long millis = TimeUnit.NANOSECONDS.toMillis(nanos - nowNanos);
+        if (millis > 0) {
+            now = now.plusMillis(millis);
+            nowNanos += TimeUnit.MILLISECONDS.toNanos(millis);
+        }
+    }
+
+    Batch emptied() {
+        return new Batch(snapshot, now, nowNanos);
     }
 
     List<Outcome<?>> outcomes() {

@@ -1,6 +1,7 @@
 package io.reactorraft.coordination.internal.table;
 
 import io.reactorraft.RaftException;
+import io.reactorraft.coordination.internal.replica.TableLog;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.MonoSink;
@@ -10,7 +11,7 @@ final class Call<R> {
 
     private final Function<Attempt, ? extends @Nullable R> function;
     private final MonoSink<R> sink;
-    private final long deadlineNanos;
+    private final long beganNanos;
     private volatile boolean isOver;
 
     /** Rounds with a higher number run on rows that include all that was acknowledged before this call began. */
@@ -20,10 +21,10 @@ final class Call<R> {
     @Nullable
     RaftException obstacle;
 
-    Call(Function<Attempt, ? extends @Nullable R> function, MonoSink<R> sink, long deadlineNanos) {
+    Call(Function<Attempt, ? extends @Nullable R> function, MonoSink<R> sink, long beganNanos) {
         this.function = function;
         this.sink = sink;
-        this.deadlineNanos = deadlineNanos;
+        this.beganNanos = beganNanos;
         sink.onCancel(() -> isOver = true);
     }
 
@@ -33,10 +34,11 @@ final class Call<R> {
     }
 
     boolean isLate(long nowNanos) {
-        return nowNanos - deadlineNanos >= 0;
+        return nowNanos - beganNanos >= TableLog.TIMEOUT.toNanos();
     }
 
     Outcome<R> run(Batch batch) {
+        batch.advanceTo(beganNanos);
         Attempt attempt = new Attempt(batch);
         try {
             R result = function.apply(attempt);

@@ -91,7 +91,7 @@ final class Committer {
 
     <R> Mono<R> submit(Function<Attempt, ? extends @Nullable R> function) {
         return Mono.create(sink -> {
-            Call<R> call = new Call<>(function, sink, now() + TableLog.TIMEOUT.toNanos());
+            Call<R> call = new Call<>(function, sink, now());
             String refusal = enqueue(call);
             if (refusal == null) {
                 beginRound();
@@ -158,7 +158,7 @@ final class Committer {
             scheduleTick();
         }
         Mono<TableResult> work = (onlyReads ? log.linearizable() : log.local())
-                .zipWhen(rows -> log.group().time(), Batch::new)
+                .zipWhen(rows -> log.group().time(), (rows, time) -> new Batch(rows, time, now()))
                 .doOnError(this::failWaiting)
                 .onErrorComplete()
                 .publishOn(functions)
@@ -370,7 +370,7 @@ final class Committer {
         if (round != null && round.running != null && now - round.runsSinceNanos >= SLOW.toNanos()) {
             Batch batch = Objects.requireNonNull(round.batch);
 
-            round.batch = new Batch(batch.snapshot(), batch.now());
+            round.batch = batch.emptied();
             tellCertain(round);
             setAside.add(round);
             Round rest = new Round(round.number, round.proposer);

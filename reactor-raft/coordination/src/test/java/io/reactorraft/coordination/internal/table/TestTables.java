@@ -59,7 +59,7 @@ final class TestTables implements AutoCloseable {
                 CancelThreads.start("blocking", CancelThreads.MAX_THREADS));
     }
 
-    private Tables instance(TableSettings settings, Scheduler signals, Scheduler functions) {
+    Tables instance(TableSettings settings, Scheduler signals, Scheduler functions) {
         Workers real = Workers.start("n1");
         Workers workers =
                 new Workers(real.owner(), signals, real.cancels(), () -> System.nanoTime() + skippedNanos.get());

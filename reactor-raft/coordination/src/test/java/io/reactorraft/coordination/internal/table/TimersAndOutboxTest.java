@@ -17,12 +17,14 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
+import reactor.core.scheduler.Schedulers;
 
 /** Timers and events follow their transactions, and their failures stay visible. */
 class TimersAndOutboxTest {
@@ -59,6 +61,32 @@ class TimersAndOutboxTest {
         group.raft.advanceTime(Duration.ofMinutes(10));
         group.awaitStatus(status -> status.timers().size() == 0);
         assertThat(await(numbers.get(1))).isEqualTo(1_512);
+    }
+
+    @Test
+    void aCallThatJoinsADelayedRoundDoesNotGetTheTimeOfItsStart() {
+        CompletableFuture<Void> roundWaits = new CompletableFuture<>();
+        CompletableFuture<Void> threadIsFree = new CompletableFuture<>();
+        Tables delayed = group.instance(TableSettings.DEFAULTS, Schedulers.parallel(), Schedulers.fromExecutor(task -> {
+            roundWaits.complete(null);
+            Mono.fromFuture(threadIsFree).publishOn(Schedulers.boundedElastic()).subscribe(null, null, task);
+        }));
+        CompletableFuture<Instant> first = timeOfFirstRun(delayed);
+        complete(Mono.fromFuture(roundWaits));
+
+        group.raft.advanceTime(Duration.ofSeconds(1));
+        group.skip(Duration.ofSeconds(1));
+        CompletableFuture<Instant> second = timeOfFirstRun(delayed);
+        threadIsFree.complete(null);
+
+        assertThat(Duration.between(await(Mono.fromFuture(first)), await(Mono.fromFuture(second))))
+                .isGreaterThanOrEqualTo(Duration.ofSeconds(1));
+    }
+
+    private static CompletableFuture<Instant> timeOfFirstRun(Tables tables) {
+        CompletableFuture<Instant> time = new CompletableFuture<>();
+        tables.execute(tx -> time.complete(tx.now())).subscribe(null, time::completeExceptionally);
+        return time;
     }
 
     @Test
