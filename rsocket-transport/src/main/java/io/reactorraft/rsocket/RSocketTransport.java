@@ -142,7 +142,7 @@ public final class RSocketTransport implements Transport {
         StartedTransport started = running;
         if (started != null) {
             return started.isFor(self, listenAddress)
-                    ? started.address()
+                    ? addressOf(started)
                     : Mono.error(new IllegalStateException("the transport was started as " + started
                             + ", and cannot be '" + self.self().getId() + "' on " + listenAddress + " as well"));
         }
@@ -152,9 +152,14 @@ public final class RSocketTransport implements Transport {
         running = starting;
         namedEarly.forEach(starting::peers);
         namedEarly.clear();
-        Mono<String> address = starting.address();
-        address.subscribe(bound -> {}, error -> forget(starting)); // cleans up even if the caller has cancelled
+        Mono<String> address = addressOf(starting);
+        address.onErrorComplete().subscribe(); // cleans up even if the caller has cancelled
         return address;
+    }
+
+    /** Each caller forgets a failed start before it hears of it, or its next try could get the same failure. */
+    private Mono<String> addressOf(StartedTransport started) {
+        return started.address().doOnError(_ -> forget(started));
     }
 
     /** Cleans up after a failed start so that it can be retried, for example once the port is free. */
@@ -162,9 +167,10 @@ public final class RSocketTransport implements Transport {
         if (running == failed) {
             running = null;
             probe = null;
+            Linkage.defer(failed::close)
+                    .subscribe(
+                            null, error -> LOG.warn("cannot clean up after a failed start: {}", String.valueOf(error)));
         }
-        Linkage.defer(failed::close)
-                .subscribe(null, error -> LOG.warn("cannot clean up after a failed start: {}", String.valueOf(error)));
     }
 
     /** Returns the I/O thread if there is exactly one. With several I/O threads, the Raft loop is faster on its own thread. */
