@@ -18,6 +18,14 @@ public interface RowCodec<T> extends Codec<T> {
         return encode(request);
     }
 
+    /**
+     * Decodes a row that an operator has written. No release vouches for it, so the codec must not guess: it returns exactly what was
+     * meant, or throws an {@link IllegalArgumentException} that names the property and the cause.
+     */
+    default T decodeInput(ByteBuffer row) {
+        return decode(row);
+    }
+
     /** Describes what this codec reads and writes. Equal classes must give equal texts in every process. */
     String shape();
 

@@ -10,19 +10,22 @@ import java.util.function.Function;
  * @param codecs returns the codec for a class of rows, results, requests, payloads or events, or throws an
  *     {@link IllegalArgumentException}. It is asked once for each class
  * @param quotaBytes what all rows, timers, events and idempotency keys may take in the heap. Beyond it, a transaction of this instance is
- *     refused if it would need more room
+ *     refused if it would need more room. See {@link #QUOTA_BY_HEAPS}
  * @param idempotencyWindow how long {@link Tables#once} keeps a result, from a second to 365 days
  */
 public record TableSettings(Function<Class<?>, Codec<?>> codecs, long quotaBytes, Duration idempotencyWindow) {
 
-    /** A quota of 64 MiB, a window of an hour, and codecs only for {@code String} and {@code Long}. */
+    /** The quota is a quarter of the smallest heap among the members, and at least 64 MiB. Once it has grown, it never shrinks. */
+    public static final long QUOTA_BY_HEAPS = -1;
+
+    /** {@link #QUOTA_BY_HEAPS}, a window of an hour, and codecs only for {@code String} and {@code Long}. */
     public static final TableSettings DEFAULTS = new TableSettings(
-                    TableSettings::noCodec, 64L << 20, Duration.ofHours(1))
+                    TableSettings::noCodec, QUOTA_BY_HEAPS, Duration.ofHours(1))
             .withCodec(String.class, Codec.utf8())
             .withCodec(Long.class, Codec.int64());
 
     public TableSettings {
-        if (quotaBytes < 1) {
+        if (quotaBytes < 1 && quotaBytes != QUOTA_BY_HEAPS) {
             throw new IllegalArgumentException("the quota of the tables must be positive, got " + quotaBytes);
         }
         if (idempotencyWindow.compareTo(Duration.ofSeconds(1)) < 0

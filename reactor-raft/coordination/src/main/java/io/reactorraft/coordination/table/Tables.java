@@ -1,5 +1,6 @@
 package io.reactorraft.coordination.table;
 
+import io.reactorraft.Consistency;
 import io.reactorraft.RaftException;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
@@ -71,13 +72,16 @@ public interface Tables {
      * {@link TableSettings#idempotencyWindow}. An exception is not remembered. Within that window, rename or remove no
      * property of the result.
      *
-     * @param key identifies the request among all requests of the application, with 1 to 512 characters. If it is null, because the
-     *     caller has sent no key, the function runs as in {@link #transact}
-     * @param request a record with all that the caller asks for, including who asks. The same key with another request is
-     *     {@link RaftException.Rejected}. Only a hash of it and the simple name of its class is kept
+     * @param caller who asks, such as the authenticated user or tenant, with 1 to 512 characters. Each caller has its own keys, so nobody
+     *     gets another caller's result
+     * @param key identifies the request among those of its caller, with 1 to 512 characters. If it is null, because the caller has sent
+     *     no key, the function runs as in {@link #transact}
+     * @param request a record with all that the caller asks for. The same key with another request is {@link RaftException.Rejected}.
+     *     Only hashes of it are kept. Its class may gain properties, and may be renamed if it declares its {@link StoredName}
      * @param resultType {@code Void.class} if the function returns null
      */
     <R> Mono<R> once(
+            String caller,
             @Nullable String key,
             Object request,
             Class<R> resultType,
@@ -87,7 +91,21 @@ public interface Tables {
      * Reads several rows or tables at one moment, which includes every transaction that was acknowledged before. Unlike a transaction, it
      * may read any number of rows. Completes empty if the result is null.
      */
-    <R> Mono<R> read(Function<? super View, ? extends @Nullable R> function);
+    default <R> Mono<R> read(Function<? super View, ? extends @Nullable R> function) {
+        return read(Consistency.LINEARIZABLE, function);
+    }
+
+    /**
+     * Like {@link #read(Function)}. With {@link Consistency#STALE}, it reads the rows that this instance has, which may lack the latest
+     * transactions. Such a read also works while the majority or the database is away.
+     */
+    <R> Mono<R> read(Consistency consistency, Function<? super View, ? extends @Nullable R> function);
+
+    /**
+     * Declares that this release no longer uses a table, or the timers or events with this {@link StoredName}. Without it, a release that
+     * omits them while it adds others is refused, because a changed name would leave stored data behind. Nothing is deleted.
+     */
+    void retire(String name);
 
     /**
      * Sets the method for the {@linkplain Tx#after timers} whose payload has this class, or a subtype if the type is sealed. One instance

@@ -10,6 +10,9 @@ import java.util.SortedMap;
  * @param bytes what counts against the quota
  * @param rows the number of rows of each table that the group has recorded
  * @param conflicts how often a function of this process had to run again, because another transaction had changed what it read
+ * @param isFull whether the quota is used up, or has refused a transaction of this instance in the last minute
+ * @param isHeapTooSmall whether the rows take more than half of this instance's heap
+ * @param unreadableRows up to 100 rows that this instance has failed to read, and that are unchanged since
  */
 public record TablesStatus(
         long bytes,
@@ -18,7 +21,17 @@ public record TablesStatus(
         int idempotencyKeys,
         long conflicts,
         Backlog timers,
-        Backlog events) {
+        Backlog events,
+        boolean isFull,
+        boolean isHeapTooSmall,
+        List<UnreadableRow> unreadableRows) {
+
+    /**
+     * A row that this release cannot read. Replace it with {@link TablesAdmin#put}, remove it, or run the release that wrote it.
+     *
+     * @param key as in {@link TablesAdmin.StoredRow}
+     */
+    public record UnreadableRow(String table, List<String> key, String error) {}
 
     /**
      * The timers, or the events of the outbox.
@@ -33,7 +46,7 @@ public record TablesStatus(
     /**
      * A timer or an event that is not getting done.
      *
-     * @param type the simple name of its class
+     * @param type the {@link StoredName} of its class
      * @param error what its method threw last, cut to 256 characters. It is empty if no attempt has failed, as when no instance has a
      *     method for a timer
      */

@@ -143,7 +143,7 @@ class ReleasedRowsTest {
 
     private static List<Object> found(Auction auction) throws Exception {
         String again = Instant.now().isBefore(KEY_EXPIRES) ? "ran again" : "first answer";
-        Object receipt = await(auction.tables.once("key-1", new Buy(1, "Ada"), String.class, _ -> again));
+        Object receipt = await(auction.tables.once("ada", "key-1", new Buy(1, "Ada"), String.class, _ -> again));
         Soon.until(
                 "all timers and events have run", () -> auction.timers.size() >= ROWS && auction.events.size() >= ROWS);
         List<Object> found = new ArrayList<>(List.of(

@@ -125,7 +125,7 @@ public final class Workload {
     /** The clock names the key, so that all processes use it, both at once and seconds later. */
     private Mono<Run> once(Call call, boolean fails) {
         long key = Step.FIRST_ONCE + Math.abs(around.nanos() / beatNanos - (below(2) == 0 ? 0 : below(50)));
-        return tables.once("k" + key, "request", String.class, tx -> {
+        return tables.once("ada", "k" + key, "request", String.class, tx -> {
                     Program program = call.nextRun().with(Step.get(key, Step.NONE));
                     return program.with(Step.put(key, program.token()))
                             .write(tx, true, fails)

@@ -6,6 +6,7 @@ import io.reactorraft.coordination.internal.store.StoreView;
 import io.reactorraft.coordination.internal.store.Versioned;
 import io.reactorraft.coordination.proto.KeyColumn;
 import io.reactorraft.coordination.proto.StoredShape;
+import io.reactorraft.coordination.table.RowCodec;
 import io.reactorraft.coordination.table.TablesAdmin;
 import io.reactorraft.coordination.table.TablesStatus;
 import java.nio.ByteBuffer;
@@ -95,7 +96,10 @@ record LocalAdmin(TableAccess access, Function<String, @Nullable TableSchema<?, 
         try {
             schema.decodeKey(ByteString.copyFrom(key));
             value = Objects.requireNonNull(
-                    schema.type().codec().decode(row.value().asReadOnlyBuffer()), "it is null");
+                    schema.type().codec() instanceof RowCodec<V> strict
+                            ? strict.decodeInput(row.value().asReadOnlyBuffer())
+                            : schema.type().codec().decode(row.value().asReadOnlyBuffer()),
+                    "it is null");
         } catch (RuntimeException unfit) {
             throw new IllegalArgumentException(
                     "the row " + row.key() + " does not fit the table '" + schema.name() + "': " + unfit.getMessage(),

@@ -1,5 +1,6 @@
 package io.reactorraft.coordination.internal.table;
 
+import io.reactorraft.Consistency;
 import io.reactorraft.coordination.Election;
 import io.reactorraft.coordination.internal.replica.Group;
 import io.reactorraft.coordination.internal.replica.TableLog;
@@ -47,7 +48,8 @@ public final class LocalTables implements Tables {
             Function<String, Election> leaderships,
             TableSettings settings,
             TableHost host) {
-        this.access = new TableAccess(log, workers, functions, host, settings.quotaBytes());
+        this.access = new TableAccess(
+                log, workers, functions, host, (settings.quotaBytes() < 0 ? 64L << 20 : settings.quotaBytes()));
         this.codecs = new Codecs(settings.codecs());
         this.once = new Once(codecs, settings.idempotencyWindow());
         Duties duties = new Duties(access, leaderships);
@@ -58,7 +60,7 @@ public final class LocalTables implements Tables {
                 name -> Optional.ofNullable(tables.get(name))
                         .map(LocalRows::schema)
                         .orElse(null),
-                settings.quotaBytes());
+                (settings.quotaBytes() < 0 ? 64L << 20 : settings.quotaBytes()));
     }
 
     /** Does nothing until the node runs, and ends with the node. */
@@ -108,19 +110,22 @@ public final class LocalTables implements Tables {
 
     @Override
     public <R> Mono<R> once(
+            String caller,
             @Nullable String key,
             Object request,
             Class<R> resultType,
             Function<? super Tx, ? extends @Nullable R> function) {
-        return key == null
-                ? transact(function)
-                : access.transact(attempt -> once.run(attempt, key, request, resultType, () -> run(attempt, function)));
+        return access.transact(
+                attempt -> once.run(attempt, caller, key, request, resultType, () -> run(attempt, function)));
     }
 
     @Override
-    public <R> Mono<R> read(Function<? super View, ? extends @Nullable R> function) {
+    public <R> Mono<R> read(Consistency consistency, Function<? super View, ? extends @Nullable R> function) {
         return access.read(rows -> LocalView.run(new LocalView(rows), function));
     }
+
+    @Override
+    public void retire(String name) {}
 
     @Override
     public <T> void onTimer(Class<T> payloadType, BiConsumer<? super T, ? super Tx> method) {

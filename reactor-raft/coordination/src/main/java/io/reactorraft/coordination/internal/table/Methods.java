@@ -36,7 +36,7 @@ final class Methods<M> {
         Map<Class<?>, Bound<M>> added = new LinkedHashMap<>();
         Set<String> names = new HashSet<>(byName.keySet());
         for (Class<?> concrete : concreteClassesOf(type).distinct().toList()) {
-            String name = concrete.getSimpleName();
+            String name = Codecs.nameOf(concrete);
             if (!names.add(name)) {
                 throw new IllegalArgumentException("the " + kind + " '" + name + "' has a method already, so "
                         + concrete.getName() + " cannot get one: each simple name may have one method");

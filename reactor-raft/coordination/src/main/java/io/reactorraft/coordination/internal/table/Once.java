@@ -16,7 +16,15 @@ record Once(Codecs codecs, Duration window) {
     private static final int REQUEST_DOMAIN = 201;
 
     <R> @Nullable R run(
-            Attempt attempt, String key, Object request, Class<R> resultType, Supplier<? extends @Nullable R> first) {
+            Attempt attempt,
+            String caller,
+            @Nullable String key,
+            Object request,
+            Class<R> resultType,
+            Supplier<? extends @Nullable R> first) {
+        if (key == null) {
+            return first.get();
+        }
         byte[] row = Keyspace.ONCE.keyOfId("an idempotency key", key);
         long hash = hashOf(request);
         ByteString remembered = attempt.get(row);
@@ -44,7 +52,7 @@ record Once(Codecs codecs, Duration window) {
         Class<?> type = Codecs.classOf(request);
         Codec<Object> codec = codecs.ofAny(type);
         return Digest.of(REQUEST_DOMAIN)
-                .add(ByteString.copyFromUtf8(type.getSimpleName()))
+                .add(ByteString.copyFromUtf8(Codecs.nameOf(type)))
                 .add(ByteString.copyFrom(
                         codec instanceof RowCodec<Object> own ? own.encodeCanonical(request) : codec.encode(request)))
                 .value();

@@ -34,7 +34,10 @@ record StatusReader(RowSource rows) {
                 rows.count(Keyspace.ONCE.all()),
                 conflicts,
                 timers(),
-                events());
+                events(),
+                false,
+                false,
+                List.of());
     }
 
     private TablesStatus.Backlog timers() {

@@ -59,7 +59,7 @@ final class TableAccess {
 
     <R> Mono<R> transact(Function<Attempt, ? extends @Nullable R> function) {
         LocalView.requireOutsideFunction();
-        return host.request(writer.submit(function));
+        return host.transaction(host.request(writer.submit(function)));
     }
 
     <R> Mono<R> read(Function<RowSource, ? extends @Nullable R> function) {

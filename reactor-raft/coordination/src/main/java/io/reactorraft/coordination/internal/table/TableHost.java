@@ -14,6 +14,11 @@ public interface TableHost {
         return request;
     }
 
+    /** Sees each transaction of the application before its subscription, with all its runs. It is also a {@link #request}. */
+    default <T> Mono<T> transaction(Mono<T> transaction) {
+        return transaction;
+    }
+
     /** Sees each live stream of the application before its subscription. */
     default <T> Flux<T> stream(Flux<T> stream) {
         return stream;

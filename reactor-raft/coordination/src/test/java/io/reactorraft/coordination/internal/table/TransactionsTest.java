@@ -176,23 +176,24 @@ class TransactionsTest {
     void aRepeatedRequestGetsItsFirstResultUntilTheWindowEnds() {
         Tables other = group.instance(TableSettings.DEFAULTS);
         assertThat(await(Flux.range(0, 20)
-                        .flatMap(i -> (i % 2 == 0 ? tables : other).once("key", "request", Long.class, this::increment))
+                        .flatMap(i -> (i % 2 == 0 ? tables : other)
+                                .once("ada", "key", "request", Long.class, this::increment))
                         .collectList()))
                 .containsOnly(1L);
         refused(
-                tables.once("key", "other", Long.class, this::increment),
+                tables.once("ada", "key", "other", Long.class, this::increment),
                 RaftException.Rejected.class,
                 "another request");
         refused(
-                tables.once("", "request", Long.class, this::increment),
+                tables.once("ada", "", "request", Long.class, this::increment),
                 RaftException.Rejected.class,
                 "1 to 512 characters");
-        assertThat(await(tables.once(null, "request", Long.class, this::increment)))
+        assertThat(await(tables.once("ada", null, "request", Long.class, this::increment)))
                 .isEqualTo(2);
 
         group.raft.advanceTime(TableSettings.DEFAULTS.idempotencyWindow());
         group.awaitStatus(status -> status.idempotencyKeys() == 0);
-        assertThat(await(tables.once("key", "other", Long.class, this::increment)))
+        assertThat(await(tables.once("ada", "key", "other", Long.class, this::increment)))
                 .isEqualTo(3);
     }
 
@@ -200,10 +201,14 @@ class TransactionsTest {
     void anExceptionIsNotRememberedButAnEmptyResultIs() {
         refused(
                 tables.once(
-                        "key", "request", Long.class, tx -> tx.get(numbers, 1).orElseThrow()),
+                        "ada",
+                        "key",
+                        "request",
+                        Long.class,
+                        tx -> tx.get(numbers, 1).orElseThrow()),
                 NoSuchElementException.class,
                 "");
-        complete(tables.once("key", "request", Void.class, tx -> {
+        complete(tables.once("ada", "key", "request", Void.class, tx -> {
                     increment(tx);
                     return null;
                 })

@@ -86,7 +86,7 @@ class FlagService {
             @RequestParam long amount,
             @RequestHeader("Idempotency-Key") String id) {
         Key key = new Key(tenant, name);
-        return tables.once(tenant + "/" + id, new Use(key, amount), Long.class, tx -> {
+        return tables.once(tenant, id, new Use(key, amount), Long.class, tx -> {
             Quota quota = tx.get(quotas, key).orElseThrow(() -> new Rejected("there is no such quota"));
             long left = quota.limit() - quota.used();
             if (amount < 1) throw new Rejected("the amount must be positive");

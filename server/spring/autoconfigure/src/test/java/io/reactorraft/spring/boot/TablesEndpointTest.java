@@ -320,7 +320,7 @@ class TablesEndpointTest {
     @Test
     void failuresRaiseAlarmsAndMetersUntilAnOperatorDropsThem() throws Exception {
         fill(3);
-        tables.once("request", new Reminder("r"), Void.class, tx -> {
+        tables.once("ada", "request", new Reminder("r"), Void.class, tx -> {
                     tx.after(Duration.ZERO, "remind/1", new Reminder("secret"));
                     tx.emit(new Reminded("secret"));
                     return null;

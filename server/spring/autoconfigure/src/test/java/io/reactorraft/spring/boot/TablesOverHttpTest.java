@@ -61,7 +61,7 @@ class TablesOverHttpTest {
                 case "full" -> flags().put(new FlagKey("other", "a"), new Flag("x".repeat(200_000)));
                 case "key" ->
                     Flux.just("a", "b")
-                            .concatMap(note -> tables.once("key", new Flag(note), Void.class, tx -> null))
+                            .concatMap(note -> tables.once("ada", "key", new Flag(note), Void.class, tx -> null))
                             .then();
                 default ->
                     tables.execute(tx -> {

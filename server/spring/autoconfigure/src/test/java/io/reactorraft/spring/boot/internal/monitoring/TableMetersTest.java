@@ -26,7 +26,7 @@ class TableMetersTest {
         SortedMap<String, Integer> rows = new TreeMap<>();
         IntStream.range(0, tables).forEach(i -> rows.put("table" + i, i));
         TablesStatus.Backlog none = new TablesStatus.Backlog(0, 0, Duration.ZERO, 0, List.of());
-        meters.accept(new TablesStatus(1, 2, rows, 0, 7, none, none));
+        meters.accept(new TablesStatus(1, 2, rows, 0, 7, none, none, false, false, List.of()));
     }
 
     private static Stream<String> found(String pattern, String text) {
