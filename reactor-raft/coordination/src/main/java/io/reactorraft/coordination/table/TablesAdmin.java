@@ -32,6 +32,14 @@ public interface TablesAdmin {
     /** Adds or replaces rows in one transaction. This instance must have declared the table, and its codec must read each row. */
     Mono<Void> put(String table, List<StoredRow> rows);
 
+    /**
+     * Emits, for each key, the text under which {@link #put} would store it. Two spellings of one key, such as a UUID in upper and in lower
+     * case, give the same text. Nothing is written.
+     */
+    default Mono<List<List<String>>> storedKeys(String table, List<List<String>> keys) {
+        return Mono.just(keys);
+    }
+
     /** Removes a row, and emits whether there was one. */
     Mono<Boolean> remove(String table, List<String> key);
 
