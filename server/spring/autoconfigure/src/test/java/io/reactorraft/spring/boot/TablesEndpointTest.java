@@ -270,15 +270,55 @@ class TablesEndpointTest {
         }
     }
 
+    @Test
+    void halfASurrogatePairAndABracketComeBackFromAnExport() {
+        Table<String, String[]> tags = tables.table("tags", String.class, String[].class);
+        List<String> texts = List.of("[draft]", "cake \uD83C", "\uDF82 cake", "😀");
+        tables.execute(tx -> texts.forEach(text -> tx.put(tags, text, new String[] {text})))
+                .block(Soon.LIMIT);
+
+        String file = String.valueOf(post("export", 200, Map.of("name", "tags")).get("file"));
+        post("clear", 200, Map.of("name", "tags"));
+        post("import", 200, Map.of("name", "tags", "file", file));
+
+        assertThat(rowsOf(tags))
+                .allSatisfy(row -> assertThat(row.value()).containsExactly(row.key()))
+                .extracting(Row::key)
+                .containsExactlyInAnyOrderElementsOf(texts);
+        assertThat(post("remove", 422, Map.of("name", "tags", "key", "[draft]")).get("reason"))
+                .asString()
+                .endsWith("write [\"[draft]\"]");
+        post("remove", 200, Map.of("name", "tags", "key", "[\"[draft]\"]"));
+        post("remove", 200, Map.of("name", "tags", "key", "[\"cake \\uD83C\"]"));
+        post("put", 422, Map.of("name", "tags", "key", "[\"cake \\uD83C\"]", "value", "{}"));
+    }
+
+    @Test
+    void aPageCanBeImported() throws IOException {
+        fill(101);
+        List<?> before = rowsOf(accounts).subList(0, 100);
+        byte[] page = web.get()
+                .uri(URL + "/accounts.v1")
+                .exchange()
+                .expectBody()
+                .returnResult()
+                .getResponseBody();
+        post("clear", 200, Map.of("name", "accounts.v1"));
+
+        assertThat(importOf("accounts.v1", requireNonNull(page), 200)).containsEntry("rows", 100);
+        assertThat(rowsOf(accounts)).isEqualTo(before);
+    }
+
     static Stream<Arguments> badLines() {
         return Stream.of(
-                Arguments.of("{\"key\":[\"t\",\"0\"],\"value\":{\"note\":", "not JSON of the form"),
-                Arguments.of("{\"key\":[\"t\",\"0\"],\"value\":{},\"more\":1}", "not JSON of the form"),
+                Arguments.of("{\"key\":[\"t\",\"0\"],\"value\":{\"note\":", "a bracket or a quote is missing"),
+                Arguments.of("{\"key\":[\"t\",\"0\"],\"value\":{},\"more\":1}", "unknown field 'more'"),
                 Arguments.of("{\"key\":[\"t\",\"0\"],\"value\":{\"amount\":\"much\"}}", "does not fit"),
                 Arguments.of("{\"key\":[\"t\",\"0\"],\"value\":{\"amuont\":1}}", "amuont"),
                 Arguments.of("{\"key\":[\"t\",null],\"value\":{}}", "a component of a key"),
                 Arguments.of("{\"key\":[\"t\"],\"value\":{}}", "has the components"),
-                Arguments.of("x".repeat((1 << 20) + 1), "one row on each line"));
+                Arguments.of("{\"key\":[\"t\",2],\"value\":{}}", "the key [\"t\",\"2\"] is in line 2 already"),
+                Arguments.of(GOOD.formatted(0).replace("\"n\"", "\"" + "x".repeat(300_000) + "\""), "bytes"));
     }
 
     @ParameterizedTest(name = "{1}")

@@ -1,29 +1,26 @@
 package io.reactorraft.spring.boot.internal.monitoring;
 
 import static io.reactorraft.spring.boot.internal.monitoring.EndpointAnswers.UNPROCESSABLE;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import io.reactorraft.RaftException;
 import io.reactorraft.coordination.table.ShapeException;
 import io.reactorraft.coordination.table.TablesAdmin;
 import io.reactorraft.coordination.table.TablesAdmin.StoredRow;
+import io.reactorraft.spring.boot.internal.monitoring.RowReader.Line;
 import io.reactorraft.spring.boot.internal.properties.BackupProperties;
-import java.io.BufferedInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.Writer;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
 /**
@@ -31,9 +28,6 @@ import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
  * in memory. For one thread, which may block.
  */
 final class RowFiles {
-    /** The largest row fits, also as Base64 or with blanks. */
-    static final int MAX_LINE_BYTES = 1 << 20;
-
     /** An import commits after so many rows, or after {@link #BATCH_BYTES}. */
     static final int BATCH_ROWS = 500;
 
@@ -43,11 +37,10 @@ final class RowFiles {
     private final String table;
     private final Path directory;
     private final List<Line> batch = new ArrayList<>();
+    private final ImportedKeys imported = new ImportedKeys(ImportedKeys.MAX_KEYS);
     private long batchBytes;
-    private long line;
+    private int line;
     private long rows;
-
-    private record Line(long number, StoredRow row) {}
 
     RowFiles(TablesAdmin admin, String table, BackupProperties backups) {
         this.admin = admin;
@@ -83,7 +76,7 @@ final class RowFiles {
         if (!directory.equals(file.getParent()) || !Files.isRegularFile(file)) {
             return EndpointAnswers.refusal(UNPROCESSABLE, "'" + name + "' is no file in " + directory);
         }
-        try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
+        try (FileChannel in = FileChannel.open(file)) {
             putAll(in);
             return new WebEndpointResponse<>(Map.of("file", file.toString(), "rows", rows));
         } catch (RaftException | IllegalArgumentException | ShapeException stopped) {
@@ -99,50 +92,23 @@ final class RowFiles {
         }
     }
 
-    private void putAll(InputStream in) throws IOException {
-        for (long number = 1; ; number++) {
-            try {
-                String text = readLine(in);
-                if (text == null) {
-                    break;
-                }
-                if (!text.isEmpty()) {
-                    batch.add(new Line(number, RowLines.read(text)));
-                }
-            } catch (IllegalArgumentException unreadable) {
-                commit();
-                line = number;
-                throw unreadable;
-            }
-            if (batch.size() == BATCH_ROWS || batchBytes >= BATCH_BYTES) {
-                commit();
-            }
+    private void putAll(FileChannel in) throws IOException {
+        try {
+            RowReader.read(in, this::add);
+        } catch (RowReader.UnreadableException unreadable) {
+            commit();
+            line = unreadable.line;
+            throw unreadable;
         }
         commit();
     }
 
-    /** Returns the line without its byte order mark and blanks, or null at the end of the file. */
-    private @Nullable String readLine(InputStream in) throws IOException {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        int next = in.read();
-        if (next < 0) {
-            return null;
-        }
-        for (; next >= 0 && next != '\n'; next = in.read()) {
-            if (bytes.size() == MAX_LINE_BYTES) {
-                throw new IllegalArgumentException(
-                        "it has more than " + MAX_LINE_BYTES + " bytes: put one row on each line");
-            }
-            bytes.write(next);
-        }
-        batchBytes += bytes.size();
-        try {
-            String text = UTF_8.newDecoder()
-                    .decode(ByteBuffer.wrap(bytes.toByteArray()))
-                    .toString();
-            return (text.startsWith("\uFEFF") ? text.substring(1) : text).strip();
-        } catch (CharacterCodingException other) {
-            throw new IllegalArgumentException("it is not UTF-8: save the file with that encoding", other);
+    private void add(Line next) {
+        batch.add(next);
+        batchBytes += next.row().value().remaining();
+        batchBytes += next.row().key().stream().mapToInt(String::length).sum();
+        if (batch.size() == BATCH_ROWS || batchBytes >= BATCH_BYTES) {
+            commit();
         }
     }
 
@@ -156,16 +122,43 @@ final class RowFiles {
 
     /** A refused transaction has changed nothing, so its halves are tried until one line is left to blame. */
     private void put(List<Line> lines) {
-        line = lines.getFirst().number;
+        line = lines.getFirst().number();
         try {
+            List<List<String>> keys = newKeysOf(lines);
             admin.put(table, lines.stream().map(Line::row).toList()).block();
+            for (int i = 0; i < lines.size(); i++) {
+                imported.add(keys.get(i), lines.get(i).number());
+            }
             rows += lines.size();
-        } catch (RaftException.Rejected | IllegalArgumentException | ShapeException refused) {
+        } catch (RaftException.Rejected
+                | RaftException.Overloaded
+                | IllegalArgumentException
+                | ShapeException refused) {
             if (lines.size() == 1) {
                 throw refused;
             }
             put(lines.subList(0, lines.size() / 2));
             put(lines.subList(lines.size() / 2, lines.size()));
         }
+    }
+
+    /** Returns the keys as they will be stored. A repeated key is refused, because its row would replace the earlier one unnoticed. */
+    private List<List<String>> newKeysOf(List<Line> lines) {
+        imported.checkRoomFor(lines.size());
+        List<List<String>> typed = lines.stream().map(each -> each.row().key()).toList();
+        List<List<String>> keys = requireNonNull(admin.storedKeys(table, typed).block());
+        if (new HashSet<>(keys).size() < keys.size()) {
+            throw new IllegalArgumentException("a key is repeated"); // The halves will show where.
+        }
+        for (int i = 0; i < keys.size(); i++) {
+            List<String> key = keys.get(i);
+            int first = imported.lineOf(key);
+            if (first != 0) {
+                throw new IllegalArgumentException("the key " + RowLines.writeKey(typed.get(i))
+                        + (key.equals(typed.get(i)) ? "" : ", which is stored as " + RowLines.writeKey(key) + ",")
+                        + " is in line " + first + " already");
+            }
+        }
+        return keys;
     }
 }

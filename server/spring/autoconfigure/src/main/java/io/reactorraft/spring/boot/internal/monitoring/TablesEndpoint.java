@@ -1,5 +1,6 @@
 package io.reactorraft.spring.boot.internal.monitoring;
 
+import static io.reactorraft.spring.boot.internal.monitoring.EndpointAnswers.UNPROCESSABLE;
 import static io.reactorraft.spring.boot.internal.monitoring.EndpointAnswers.oneLine;
 import static io.reactorraft.spring.boot.internal.monitoring.EndpointAnswers.refusal;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -25,6 +26,7 @@ import org.springframework.boot.actuate.endpoint.annotation.Selector;
 import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
+import org.springframework.util.ClassUtils;
 import reactor.core.publisher.Mono;
 
 /**
@@ -36,6 +38,13 @@ public final class TablesEndpoint {
     static final int PAGE_ROWS = 100;
 
     private static final Logger LOG = LoggerFactory.getLogger(TablesEndpoint.class);
+
+    /** An application with codecs of its own may lack it. */
+    private static final boolean HAS_JACKSON =
+            ClassUtils.isPresent("tools.jackson.core.JsonParser", TablesEndpoint.class.getClassLoader());
+
+    private static final String NEEDS_JACKSON = "access to rows needs Jackson 3: add spring-boot-starter-jackson";
+    private static final List<String> ACTIONS_ON_JSON = List.of("put", "remove", "export", "import");
 
     private final Supplier<TablesAdmin> admin;
     private final EndpointAccess access;
@@ -54,13 +63,29 @@ public final class TablesEndpoint {
             Map<String, Object> document = new LinkedHashMap<>();
             document.put("bytes", status.bytes());
             document.put("quotaBytes", status.quotaBytes());
+            document.put("isFull", status.isFull());
+            document.put("isHeapTooSmall", status.isHeapTooSmall());
             document.put("rows", status.rows());
+            document.put(
+                    "unreadableRows",
+                    status.unreadableRows().stream().map(this::document).toList());
             document.put("idempotencyKeys", status.idempotencyKeys());
             document.put("conflicts", status.conflicts());
             document.put("timers", document(status.timers()));
             document.put("events", document(status.events()));
             return new WebEndpointResponse<>(document);
         }));
+    }
+
+    /** A key is users' data, and the error may quote it. */
+    private Map<String, Object> document(TablesStatus.UnreadableRow row) {
+        Map<String, Object> document = new LinkedHashMap<>();
+        document.put("table", row.table());
+        if (access.allowsWrites()) {
+            document.put("key", row.key());
+            document.put("error", row.error());
+        }
+        return document;
     }
 
     private static Map<String, Object> document(TablesStatus.Backlog backlog) {
@@ -78,6 +103,9 @@ public final class TablesEndpoint {
     public WebEndpointResponse<?> rows(@Selector String table, @Nullable String from) {
         if (!access.allowsWrites()) {
             return access.refusal();
+        }
+        if (!HAS_JACKSON) {
+            return refusal(UNPROCESSABLE, NEEDS_JACKSON);
         }
         TablesAdmin tables = admin.get();
         return EndpointAnswers.awaitAny(
@@ -111,6 +139,9 @@ public final class TablesEndpoint {
         if (!access.allowsWrites()) {
             return access.refusal();
         }
+        if (!HAS_JACKSON && ACTIONS_ON_JSON.contains(action)) {
+            return refusal(UNPROCESSABLE, NEEDS_JACKSON);
+        }
         LOG.info(
                 "/actuator/rafttables/{} was called for '{}'{}",
                 oneLine(action),
@@ -120,7 +151,7 @@ public final class TablesEndpoint {
         Map<String, Object> done = Map.of("action", action, "name", name);
         Mono<WebEndpointResponse<Map<String, Object>>> request = Mono.defer(() -> switch (action) {
             case "put" -> {
-                ByteBuffer row = ByteBuffer.wrap(required("value", value).getBytes(UTF_8));
+                ByteBuffer row = RowLines.readValue(required("value", value));
                 yield tables.put(name, List.of(new StoredRow(RowLines.readKey(required("key", key)), row)))
                         .thenReturn(new WebEndpointResponse<>(done));
             }
