@@ -22,7 +22,7 @@ import tools.jackson.databind.node.ObjectNode;
 final class ExportReader {
 
     private static final String EXPECTED =
-            "what 'raft-server range -o json' prints, or 'etcdctl get -w json', or 'consul kv export', or with --flat an object of texts";
+            "what 'raft-server range -o json' prints, or 'etcdctl get -w json', or 'consul kv export', or with --flat an object of settings";
 
     private static final List<String> OF_OUR_KEY =
             List.of("key", "value", "text", "base64", "revision", "expiresAt", "session");
@@ -67,11 +67,22 @@ final class ExportReader {
     }
 
     private List<ExportedKey> readAll(Instant now) throws IOException {
-        Map<String, Consumer<ObjectNode>> streamed = options.isFlat ? Map.of() : Map.of("kvs", this::readEtcdKey);
+        if (options.isFlat) {
+            input.forEachLeaf(this::readFlatKey);
+        } else {
+            readExport(now);
+        }
+        if (!hasEntries) {
+            remarks.addOnTheFile(input.name() + " is empty: it has no keys to import");
+        }
+        warnOfJoinedNames();
+        return keys;
+    }
+
+    private void readExport(Instant now) throws IOException {
+        Map<String, Consumer<ObjectNode>> streamed = Map.of("kvs", this::readEtcdKey);
         for (JsonNode object = input.next(streamed); object != null; object = input.next(streamed)) {
-            if (options.isFlat) {
-                object.forEachEntry(this::readFlatKey);
-            } else if (object.has("kvs") || object.has("header")) {
+            if (object.has("kvs") || object.has("header")) {
                 readEtcdAnswer(object);
             } else if (object.has("mod_revision")) {
                 readEtcdKey(object); // as jq prints '.kvs[]'
@@ -84,11 +95,6 @@ final class ExportReader {
             }
         }
         refuseKeysOnly();
-        if (!hasEntries) {
-            remarks.addOnTheFile(input.name() + " is empty: it has no keys to import");
-        }
-        warnOfJoinedNames();
-        return keys;
     }
 
     /** A prefix may end anywhere, but mostly a missing slash was forgotten. */
@@ -100,15 +106,28 @@ final class ExportReader {
         }
     }
 
-    /** A number is refused, because 1.10 would not keep its spelling. */
-    private void readFlatKey(String name, JsonNode value) {
+    /** An array could mean one key or a key for each element, and null could mean no key, an empty value or that word. */
+    private void readFlatKey(JsonInput.Leaf leaf) {
         hasEntries = true;
-        ByteString bytes = Key.encoded(name, "a key");
-        if (!value.isString()) {
-            throw input.refused("the value of '" + shown(bytes) + "' is not a text: "
-                    + (value.isContainer() ? "--flat takes no nested values" : "put it in quotes"));
+        ByteString name = Key.encoded(leaf.path(), "a key");
+        String subject = "the value of '" + shown(name) + "'";
+        switch (leaf.token()) {
+            case START_OBJECT -> remarks.add(Kind.FOLDER, readable(name));
+            case START_ARRAY ->
+                leaveOut(
+                        name,
+                        subject
+                                + " is an array: write it as one text in quotes, or as an object with a name for each element");
+            case VALUE_NULL -> leaveOut(name, subject + " is null: write \"\" for an empty value, or remove it");
+            default -> addOfAnotherStore(name, Key.encoded(leaf.text(), subject));
         }
-        addOfAnotherStore(bytes, Key.encoded(value.asString(), "the value of '" + shown(bytes) + "'"));
+    }
+
+    private void leaveOut(ByteString name, String why) {
+        if (!options.skipInvalid) {
+            throw input.refused(why + "; --skip-invalid leaves such keys out");
+        }
+        remarks.add(Kind.INVALID, readable(name));
     }
 
     /** Files that were written by hand lack the flags. Their other entries mean the same in our format. */
@@ -234,14 +253,11 @@ final class ExportReader {
         try {
             read = new ExportedKey(new Key(moved), value, deadline, ofSession);
         } catch (IllegalArgumentException invalid) {
-            if (!options.skipInvalid) {
-                throw input.refused(invalid.getMessage() + ": '" + shown(name)
-                        + (options.stripPrefix.isEmpty() && options.addPrefix.isEmpty()
-                                ? ""
-                                : "', which would become '" + shown(moved))
-                        + "'; --skip-invalid leaves such keys out");
-            }
-            remarks.add(Kind.INVALID, readable(name));
+            boolean isMoved = !options.stripPrefix.isEmpty() || !options.addPrefix.isEmpty();
+            leaveOut(
+                    name,
+                    invalid.getMessage() + ": '" + shown(name)
+                            + (isMoved ? "', which would become '" + shown(moved) : "") + "'");
             return false;
         }
         Origin first = origins.putIfAbsent(read.key(), new Origin(input.line(), removesSlash));
@@ -250,7 +266,8 @@ final class ExportReader {
                     first.hadSlash() == removesSlash
                             ? "the key '" + readable(name) + "' is in line " + first.line() + " already"
                             : "'/" + read.key() + "' and '" + read.key()
-                                    + "' would become one key, since no key here begins with a slash: export only one of them");
+                                    + "' would become one key, since no key here begins with a slash: export only one of them"
+                                    + " (the other is in line " + first.line() + ")");
         }
         if (removesSlash) {
             remarks.add(Kind.RENAMED, readable(name));

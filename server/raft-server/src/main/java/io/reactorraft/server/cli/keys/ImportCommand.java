@@ -26,7 +26,11 @@ import tools.jackson.databind.node.ObjectNode;
             "",
             "Reads what 'raft-server range -o json', 'etcdctl get PREFIX --prefix -w json' or 'consul kv"
                     + " export' prints, in UTF-8 or UTF-16. Snapshots, backups and compressed files cannot be"
-                    + " imported. With --flat, reads an object such as {\"db/port\": \"5432\"}.",
+                    + " imported.",
+            "",
+            "With --flat, {\"db\": {\"port\": 5432}} and {\"db/port\": \"5432\"} both give the key db/port. Numbers"
+                    + " and booleans are stored as the file spells them. An array, a null and a repeated key are"
+                    + " rejected. An empty object is left out.",
             "",
             "Checks the whole input first. Uses one transaction if the keys fit, and otherwise works in"
                     + " steps. A key keeps its deadline, as measured with the local clock. Expired keys and keys of"

@@ -14,7 +14,7 @@ final class ImportOptions {
     @Option(
             names = "--flat",
             fallbackValue = FlagValues.YES,
-            description = "Reads a JSON object whose names are keys, and whose values are texts.")
+            description = "Reads a JSON object of settings, and joins nested names with slashes to make the keys.")
     boolean isFlat;
 
     @Option(

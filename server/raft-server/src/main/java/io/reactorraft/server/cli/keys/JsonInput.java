@@ -44,6 +44,15 @@ final class JsonInput implements AutoCloseable {
     private static final int MAX_SHOWN = 60;
     private static final byte[] UTF_8_MARK = "\uFEFF".getBytes(StandardCharsets.UTF_8);
 
+    /**
+     * A value other than an object with fields.
+     *
+     * @param path the names that lead to the value, joined by slashes
+     * @param token the first token of the value
+     * @param text the content of a string, or a number or a boolean as the file spells it
+     */
+    record Leaf(String path, JsonToken token, String text) {}
+
     private final String name;
     private final String expected;
     private final JsonParser parser;
@@ -100,23 +109,58 @@ final class JsonInput implements AutoCloseable {
     @Nullable
     ObjectNode next(Map<String, Consumer<ObjectNode>> streamed) throws IOException {
         try {
-            JsonToken token = parser.nextToken();
-            while (token == JsonToken.START_ARRAY || token == JsonToken.END_ARRAY) {
-                token = parser.nextToken();
-            }
-            return token == null ? null : object(streamed);
+            return skipArrays() ? object(streamed) : null;
         } catch (JacksonException garbled) {
-            line = parser.currentLocation().getLineNr();
-            throw notJson(reason(garbled));
+            throw notJson(garbled);
+        }
+    }
+
+    /** Passes on the leaves of all remaining objects. During each call, {@link #line()} is that of the leaf's name. */
+    void forEachLeaf(Consumer<Leaf> leaves) throws IOException {
+        try {
+            while (skipArrays()) {
+                beginObject();
+                leavesBelow("", leaves);
+            }
+        } catch (JacksonException garbled) {
+            throw notJson(garbled);
+        }
+    }
+
+    /** Returns false at the end of the input. */
+    private boolean skipArrays() {
+        JsonToken token = parser.nextToken();
+        while (token == JsonToken.START_ARRAY || token == JsonToken.END_ARRAY) {
+            token = parser.nextToken();
+        }
+        return token != null;
+    }
+
+    /** Returns false if the object is empty. The parser limits the depth. */
+    private boolean leavesBelow(String folder, Consumer<Leaf> leaves) {
+        boolean hasFields = false;
+        for (String field = parser.nextName(); field != null; field = parser.nextName()) {
+            hasFields = true;
+            line = parser.currentTokenLocation().getLineNr();
+            JsonToken token = parser.nextToken();
+            if (token != JsonToken.START_OBJECT || !leavesBelow(folder + field + "/", leaves)) {
+                leaves.accept(new Leaf(folder + field, token, parser.getString()));
+                parser.skipChildren();
+            }
+        }
+        return hasFields;
+    }
+
+    private void beginObject() {
+        line = parser.currentTokenLocation().getLineNr();
+        if (!parser.hasToken(JsonToken.START_OBJECT)) {
+            throw unexpected("is not a JSON object");
         }
     }
 
     private ObjectNode object(Map<String, Consumer<ObjectNode>> streamed) {
-        int firstLine = parser.currentTokenLocation().getLineNr();
-        line = firstLine;
-        if (!parser.hasToken(JsonToken.START_OBJECT)) {
-            throw unexpected("is not a JSON object");
-        }
+        beginObject();
+        int firstLine = line;
         ObjectNode object = Json.object();
         for (String field = parser.nextName(); field != null; field = parser.nextName()) {
             Consumer<ObjectNode> elements = streamed.get(field);
@@ -148,6 +192,11 @@ final class JsonInput implements AutoCloseable {
             throw unread;
         }
         return failure.getOriginalMessage();
+    }
+
+    private RequestFailedException notJson(JacksonException garbled) throws IOException {
+        line = parser.currentLocation().getLineNr();
+        return notJson(reason(garbled));
     }
 
     private RequestFailedException notJson(String reason) {

@@ -96,10 +96,57 @@ class ExportReaderTest {
 
         options.isFlat = true;
         assertThat(read(json)).containsExactly("db/port=5432", "grüße=", "key=true", "kvs=a");
-        assertThatThrownBy(() -> read("{'a':1.10}")).hasMessageContaining("'a' is not a text: put it in quotes");
-        assertThatThrownBy(() -> read("{'a':null}")).hasMessageContaining("'a' is not a text");
-        assertThatThrownBy(() -> read("{'kvs':[{}]}")).hasMessageContaining("no nested values");
-        assertThatThrownBy(() -> read("{'a':'1','a':'2'}")).hasMessageContaining("Duplicate Object property \"a\"");
+    }
+
+    @Test
+    void nestedSettingsBecomeKeysAndKeepTheirSpelling() throws IOException {
+        options.isFlat = true;
+
+        assertThat(read("{'db':{'port':5432,'pool':{'lazy':true},'none':{}},'log.level':'x','version':1.10,"
+                        + "'id':12345678901234567890123,'far':1E+400,'zero':-0,'db/user':'007'}"))
+                .containsExactly(
+                        "db/port=5432",
+                        "db/pool/lazy=true",
+                        "log.level=x",
+                        "version=1.10",
+                        "id=12345678901234567890123",
+                        "far=1E+400",
+                        "zero=-0",
+                        "db/user=007");
+        assertThat(told()).isEqualTo("left out 1 key that only marked a folder: 'db/none'");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            'db':{'port':2}  | the key 'db/port' is in line 2 already
+            '/db':{'port':2} | the other is in line 2
+            'db/port':2      | Duplicate Object property "db/port"
+            'a':{'b':null}   | 'a/b' is null
+            'a':{'b':[1]}    | 'a/b' is an array
+            'a':{'':'x'}     | end with a slash
+            'a':007          | Leading zeroes
+            """)
+    void anAmbiguousSettingIsRefusedWithItsLine(String setting, String cause) {
+        options.isFlat = true;
+
+        assertThatThrownBy(() -> read("{\r\n'db/port':1,\r\n" + setting + "\r\n}"))
+                .hasMessageContainingAll("keys.json:3: ", cause);
+    }
+
+    @Test
+    void arraysAndNullsAreLeftOutOnRequest() throws IOException {
+        options.isFlat = true;
+        options.skipInvalid = true;
+
+        assertThat(read("{'a':{'list':[{'x':1},[2]],'none':null,'b':1}}")).containsExactly("a/b=1");
+        assertThat(told()).contains("'a/list', 'a/none'");
+    }
+
+    @Test
+    void settingsHaveALimitedDepth() {
+        options.isFlat = true;
+
+        assertThatThrownBy(() -> read("{'a':".repeat(10_000))).hasMessageContaining("nesting depth");
     }
 
     @ParameterizedTest
