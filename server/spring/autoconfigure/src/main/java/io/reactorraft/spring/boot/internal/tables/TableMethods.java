@@ -37,6 +37,7 @@ public final class TableMethods implements SmartInitializingSingleton {
     /** Now a bean also shows its real class. An application without such a method still makes no tables. */
     @Override
     public void afterSingletonsInstantiated() {
+        new LazyDeclarations(beans).makeBeans();
         add(name -> AutoProxyUtils.determineTargetClass(beans, name), () -> beans.getBean(Tables.class));
         isComplete = true;
         added.values().forEach(method -> method.bind(beans));
