@@ -10,6 +10,10 @@ import io.reactorraft.RaftException;
 import io.reactorraft.spi.Tracing;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
 import reactor.util.context.ContextView;
 
 /**
@@ -46,7 +50,7 @@ public final class ObservationTracing implements Tracing {
 
     @Override
     public Span proposal(String groupId, ContextView context) {
-        if (context.hasKey(BEGINS_NO_TRACE) && !hasParent(context)) {
+        if (context.hasKey(BEGINS_NO_TRACE) && parentIn(context) == null) {
             return new Unobserved(UNOBSERVED);
         }
         Map<String, String> carrier = new HashMap<>();
@@ -61,11 +65,47 @@ public final class ObservationTracing implements Tracing {
         return begin(proposal, groupId, carrier);
     }
 
-    private boolean hasParent(ContextView context) {
+    /**
+     * Records the observation {@code raft.transaction} for a transaction on tables, from the subscription to the result, and so with
+     * all its runs. The Spring Boot starter does this for every transaction. Without a parent observation, nothing is recorded.
+     *
+     * <p>The tag {@code outcome} is {@code committed}, {@code failed} after an exception of the function, {@code cancelled} (the
+     * transaction may still commit), or one of the errors of a proposal.
+     */
+    public <T> Mono<T> transaction(Mono<T> transaction) {
+        return Mono.deferContextual(context -> {
+            Observation parent = parentIn(context);
+            if (parent == null) {
+                return transaction;
+            }
+            Observation observation = Observation.createNotStarted("raft.transaction", registry)
+                    .contextualName("raft transaction")
+                    .parentObservation(parent)
+                    .start();
+            AtomicBoolean isOver = new AtomicBoolean(); // a cancellation can race with the result
+            BiConsumer<String, @Nullable Throwable> end = (outcome, failure) -> {
+                if (isOver.compareAndSet(false, true)) {
+                    if (failure != null) {
+                        observation.error(failure);
+                    }
+                    observation.lowCardinalityKeyValue("outcome", outcome).stop();
+                }
+            };
+            return transaction
+                    .doOnSuccess(_ -> end.accept("committed", null))
+                    .doOnError(failure -> end.accept(outcome(failure), failure))
+                    .doOnCancel(() -> end.accept("cancelled", null))
+                    .contextWrite(inner -> inner.put(PARENT, observation));
+        });
+    }
+
+    private @Nullable Observation parentIn(ContextView context) {
         Object parent = context.getOrDefault(PARENT, registry.getCurrentObservation());
         return parent instanceof Observation observation
-                && !observation.isNoop()
-                && !(parent instanceof NullObservation);
+                        && !observation.isNoop()
+                        && !(parent instanceof NullObservation)
+                ? observation
+                : null;
     }
 
     @Override

@@ -12,6 +12,11 @@ record WatchedTableHost(TableHost host, CoordinationCalls calls) implements Tabl
     }
 
     @Override
+    public <T> Mono<T> transaction(Mono<T> transaction) {
+        return host.transaction(transaction);
+    }
+
+    @Override
     public <T> Flux<T> stream(Flux<T> stream) {
         return calls.stream(host.stream(stream));
     }

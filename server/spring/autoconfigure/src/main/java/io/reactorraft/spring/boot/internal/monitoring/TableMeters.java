@@ -57,6 +57,16 @@ public final class TableMeters implements Consumer<TablesStatus> {
                 .register(registry);
         gauge("idempotency.keys", "Requests whose results are remembered", TablesStatus::idempotencyKeys)
                 .register(registry);
+        gauge(
+                        "unreadable.rows",
+                        "Rows that this instance has failed to read, up to 100",
+                        now -> now.unreadableRows().size())
+                .register(registry);
+        gauge(
+                        "heap.too.small",
+                        "1 if the tables take more than half of this instance's heap",
+                        now -> now.isHeapTooSmall() ? 1 : 0)
+                .register(registry);
         FunctionCounter.builder("raft.tables.conflicts", this, meters -> meters.conflicts)
                 .description("Functions of this instance that ran again, because what they read had changed")
                 .register(registry);

@@ -1,5 +1,7 @@
 package io.reactorraft.spring.boot.internal.tables;
 
+import io.reactorraft.coordination.table.RowCodec;
+import io.reactorraft.coordination.table.TableSettings;
 import io.reactorraft.coordination.table.Tables;
 import io.reactorraft.coordination.table.Tx;
 import io.reactorraft.spring.OnEvent;
@@ -104,6 +106,28 @@ final class TableMethod {
             throw refusal("returns " + result.getSimpleName() + ", so it could count as done before it is:"
                     + " return void, or a Publisher such as Mono.fromFuture(...)");
         }
+        checkArgument(beans);
+    }
+
+    /** The tables know only the class that the compiler has left of the parameter. */
+    private void checkArgument(BeanFactory beans) {
+        Class<?> valueClass = ErasedTypes.valueClassOf(method);
+        if (valueClass != null) {
+            throw refusal("takes the value class " + valueClass.getSimpleName()
+                    + ", which the compiler replaces with its content: make it a data class, or wrap it in one");
+        }
+        ResolvableType declared = ResolvableType.forMethodParameter(method, 0, type);
+        if (ErasedTypes.losesTypeArgument(declared) && !hasOwnCodec(declared.toClass(), beans)) {
+            throw refusal("takes " + declared + ", but only the class "
+                    + declared.toClass().getSimpleName()
+                    + " is stored, so its content could not be read again: declare a record without type parameters,"
+                    + " or give the type parameter a sealed bound, as in <T extends OrderEvent>");
+        }
+    }
+
+    private static boolean hasOwnCodec(Class<?> argument, BeanFactory beans) {
+        TableSettings own = beans.getBeanProvider(TableSettings.class).getIfAvailable();
+        return own != null && !(own.codecs().apply(argument) instanceof RowCodec);
     }
 
     /** Makes the bean now, even if it is lazy. The threads that call the method must not make beans. */

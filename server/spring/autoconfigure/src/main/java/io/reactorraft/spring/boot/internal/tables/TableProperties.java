@@ -3,6 +3,7 @@ package io.reactorraft.spring.boot.internal.tables;
 import io.reactorraft.coordination.table.TableSettings;
 import io.reactorraft.spring.JsonRows;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.util.unit.DataSize;
@@ -11,16 +12,16 @@ import org.springframework.util.unit.DataSize;
  * The properties of the tables. A {@code TableSettings} bean replaces them.
  *
  * @param quota Heap that all rows, timers, events and idempotency keys may take on each instance. Beyond it, a transaction
- *     that needs more room is rejected.
+ *     that needs more room fails. By default a quarter of the smallest heap among the members, at least 64MB, and never
+ *     lowered. While a member runs release 0.8, the default is 64MB.
  * @param idempotencyWindow How long Tables.once remembers the result of a request, from 1s to 365d.
  */
 @ConfigurationProperties("reactor-raft.tables")
 public record TableProperties(
-        @DefaultValue("64MB") DataSize quota,
-        @DefaultValue("1h") Duration idempotencyWindow) {
+        @Nullable DataSize quota, @DefaultValue("1h") Duration idempotencyWindow) {
 
     public TableProperties {
-        if (quota.toKilobytes() < 1) {
+        if (quota != null && quota.toKilobytes() < 1) {
             throw new IllegalArgumentException("reactor-raft.tables.quota is " + quota.toBytes()
                     + " bytes, and must be at least 1KB. A number without a unit counts as bytes");
         }
@@ -32,6 +33,7 @@ public record TableProperties(
     }
 
     public TableSettings settings() {
-        return new TableSettings(JsonRows.codecs(), quota.toBytes(), idempotencyWindow);
+        long quotaBytes = quota == null ? TableSettings.QUOTA_BY_HEAPS : quota.toBytes();
+        return new TableSettings(JsonRows.codecs(), quotaBytes, idempotencyWindow);
     }
 }

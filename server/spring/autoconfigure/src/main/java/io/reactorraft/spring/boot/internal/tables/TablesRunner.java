@@ -35,10 +35,8 @@ public final class TablesRunner implements ApplicationRunner, SmartLifecycle, Or
     private final FirstVerification verification = new FirstVerification();
     private final Sinks.Empty<Void> begun = Sinks.empty();
     private final Sinks.Empty<Void> ended = Sinks.empty();
-    private volatile @Nullable Made made;
+    private volatile @Nullable LocalTables made;
     private volatile boolean isRunning;
-
-    private record Made(LocalTables tables, long quotaBytes) {}
 
     public TablesRunner(ApplicationContext context, TablesWatch watch) {
         this.context = context;
@@ -50,7 +48,13 @@ public final class TablesRunner implements ApplicationRunner, SmartLifecycle, Or
         if (!(coordination instanceof TableSource source)) {
             return coordination.tables(settings);
         }
+        TransactionTracing tracing = TransactionTracing.of(context);
         LocalTables tables = source.tables(settings, new TableHost() {
+            @Override
+            public <T> Mono<T> transaction(Mono<T> transaction) {
+                return tracing.observe(transaction);
+            }
+
             @Override
             public Mono<Void> workBegins() {
                 return begun.asMono();
@@ -61,7 +65,7 @@ public final class TablesRunner implements ApplicationRunner, SmartLifecycle, Or
                 return ended.asMono();
             }
         });
-        made = new Made(tables, settings.quotaBytes());
+        made = tables;
         watch.follow(tables, verification::isRefused, begun.asMono(), ended.asMono());
         return tables;
     }
@@ -80,11 +84,10 @@ public final class TablesRunner implements ApplicationRunner, SmartLifecycle, Or
     }
 
     private void begin() {
-        Made found = made;
-        if (found != null && !found.tables.isUnused()) {
-            warnOfSmallHeap(found.quotaBytes);
+        LocalTables found = made;
+        if (found != null && !found.isUnused()) {
             context.getBeanProvider(NodeRunner.class).ifUnique(TablesRunner::awaitGroup);
-            verification.await(found.tables.verify(), ended.asMono(), FirstVerification.MAX_WAIT);
+            verification.await(found.verify(), ended.asMono(), FirstVerification.MAX_WAIT);
         }
         JobReadiness readiness = context.getBeanProvider(JobReadiness.class).getIfUnique(); // a test's slice has none
         (readiness == null ? Mono.<Void>empty() : readiness.ready())
@@ -96,17 +99,6 @@ public final class TablesRunner implements ApplicationRunner, SmartLifecycle, Or
             LOG.info("Waits for a leader of the group, to verify the tables. The application is not ready meanwhile");
         }
         runner.firstGroup().forRunners().block();
-    }
-
-    private static void warnOfSmallHeap(long quotaBytes) {
-        long heapBytes = Runtime.getRuntime().maxMemory();
-        if (quotaBytes > heapBytes / 2) {
-            LOG.warn(
-                    "The quota of the tables is {} MB, which is more than half of the maximum heap of {} MB. Every instance holds all rows,"
-                            + " so all may run out of memory together. Lower reactor-raft.tables.quota, or raise -Xmx",
-                    quotaBytes >> 20,
-                    heapBytes >> 20);
-        }
     }
 
     /** In the first phase of a shutdown. */

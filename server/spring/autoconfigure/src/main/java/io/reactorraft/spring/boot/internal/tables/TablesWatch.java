@@ -59,7 +59,7 @@ public final class TablesWatch implements HealthAlarms {
         return latest;
     }
 
-    /** Names only classes. Ids and error texts may quote users' data, and a health page is often public. */
+    /** Names only classes and tables, and no sizes. Keys, ids and error texts may quote users' data, and a health page is often public. */
     @Override
     public List<String> alarms() {
         List<String> alarms = new ArrayList<>();
@@ -68,9 +68,30 @@ public final class TablesWatch implements HealthAlarms {
         }
         TablesStatus status = latest;
         if (status != null) {
-            addAlarm(alarms, "timers", status.timers());
-            addAlarm(alarms, "events", status.events());
+            alarms.addAll(alarmsOf(status));
         }
+        return alarms;
+    }
+
+    static List<String> alarmsOf(TablesStatus status) {
+        List<String> alarms = new ArrayList<>();
+        if (status.isFull()) {
+            alarms.add("the tables are full: remove rows, or raise reactor-raft.tables.quota");
+        }
+        if (status.isHeapTooSmall()) {
+            alarms.add("the heap of this instance is too small for the tables: raise -Xmx, or remove rows");
+        }
+        List<String> unreadable = status.unreadableRows().stream()
+                .map(TablesStatus.UnreadableRow::table)
+                .distinct()
+                .sorted()
+                .toList();
+        if (!unreadable.isEmpty()) {
+            alarms.add(
+                    "the tables " + unreadable + " have rows that this release cannot read: see /actuator/rafttables");
+        }
+        addAlarm(alarms, "timers", status.timers());
+        addAlarm(alarms, "events", status.events());
         return alarms;
     }
 

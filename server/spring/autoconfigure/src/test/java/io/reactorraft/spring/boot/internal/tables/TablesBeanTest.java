@@ -50,6 +50,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.scheduling.annotation.Async;
+import org.springframework.util.unit.DataSize;
 import reactor.core.publisher.Mono;
 
 /** The {@link Tables} bean, its settings, and the methods for timers and events. */
@@ -102,17 +103,16 @@ class TablesBeanTest {
 
     @ParameterizedTest
     @CsvSource({"reactor-raft.standalone=true", "reactor-raft.enabled=false"})
-    void timersAndEventsReachALazyBeanThroughItsProxy(String mode, CapturedOutput output) {
+    void timersAndEventsReachALazyBeanThroughItsProxy(String mode) {
         List<String> calls = new CopyOnWriteArrayList<>();
         APPLICATION
-                .withPropertyValues(mode, "reactor-raft.tables.quota=1TB")
+                .withPropertyValues(mode)
                 .withInitializer(context ->
                         context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()))
                 .withBean(Proxies.class, () -> new Proxies(calls))
                 .withBean(Hall.class)
                 .run(context -> {
                     assertThat(status(context).rows()).as("verified").containsOnlyKeys("seats");
-                    assertThat(output).contains("more than half of the maximum heap");
                     Hall hall = context.getBean(Hall.class);
                     hall.reserve(-1, Duration.ZERO);
                     hall.reserve(7, Duration.ZERO);
@@ -159,7 +159,7 @@ class TablesBeanTest {
         STANDALONE.withUserConfiguration(EarlyBeans.class).run(context -> {
             Early early = context.getBean(Early.class);
             assertThat(early.id()).succeedsWithin(Soon.LIMIT).asString().isNotBlank();
-            assertThat(status(context).quotaBytes()).isEqualTo(64L << 20);
+            assertThat(status(context).quotaBytes()).isGreaterThanOrEqualTo(64L << 20);
             context.close();
             assertThat(early.seen()).containsExactly("cancelled: true");
         });
@@ -283,6 +283,61 @@ class TablesBeanTest {
         void other(Release due, Tx tx) {}
     }
 
+    record Envelope<T>(String traceId, T body) {}
+
+    static class GenericEvent {
+        @OnEvent
+        void run(Envelope<Released> event) {}
+    }
+
+    static class InheritedGenericEvent extends Handler<Envelope<Long>> {}
+
+    static class GenericTimer {
+        @OnTimer
+        void run(Envelope<Release> due, Tx tx) {}
+    }
+
+    sealed interface Payment {}
+
+    record Paid(String order) implements Payment {}
+
+    record Bounded<T extends Payment>(T body) {}
+
+    static class BoundedEvents extends Handler<Bounded<Paid>> {}
+
+    static class TextEvents extends Handler<Envelope<String>> {}
+
+    @Test
+    void aGenericEventWhoseContentComesBackArrivesWhole() {
+        STANDALONE.withBean(BoundedEvents.class).withBean(TextEvents.class).run(context -> {
+            context.getBean(Tables.class)
+                    .execute(tx -> {
+                        tx.emit(new Bounded<>(new Paid("o1")));
+                        tx.emit(new Envelope<>("t1", "text"));
+                    })
+                    .block(Soon.LIMIT);
+
+            Handler<Bounded<Paid>> bounded = context.getBean(BoundedEvents.class);
+            Handler<Envelope<String>> texts = context.getBean(TextEvents.class);
+            Soon.until("the last event", () -> texts.events.contains(new Envelope<>("t1", "text")));
+            assertThat(bounded.events).containsExactly(new Bounded<>(new Paid("o1")));
+        });
+    }
+
+    @Test
+    void theQuotaFollowsTheHeapsUnlessItIsSet() {
+        APPLICATION
+                .withPropertyValues("reactor-raft.enabled=false")
+                .run(context -> assertThat(context.getBean(TableProperties.class)
+                                .settings()
+                                .quotaBytes())
+                        .isEqualTo(TableSettings.QUOTA_BY_HEAPS));
+        assertThat(new TableProperties(DataSize.ofMegabytes(3), Duration.ofHours(1))
+                        .settings()
+                        .quotaBytes())
+                .isEqualTo(3L << 20);
+    }
+
     static Stream<Arguments> unfitMethods() {
         return Stream.of(
                 Arguments.of(WithoutTx.class, "must have the form 'void run(Payload payload, Tx tx)'"),
@@ -292,6 +347,9 @@ class TablesBeanTest {
                 Arguments.of(Asynchronous.class, "remove @Async"),
                 Arguments.of(Guarded.class, "remove @LeaderOnly"),
                 Arguments.of(Suspending.class, "remove 'suspend'"),
+                Arguments.of(GenericEvent.class, "declare a record without type parameters"),
+                Arguments.of(InheritedGenericEvent.class, "Envelope<java.lang.Long>"),
+                Arguments.of(GenericTimer.class, "declare a record without type parameters"),
                 Arguments.of(Twice.class, "has a method already"),
                 Arguments.of(Texts.class, "move it to a singleton"));
     }
