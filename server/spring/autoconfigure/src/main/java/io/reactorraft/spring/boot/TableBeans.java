@@ -3,6 +3,7 @@ package io.reactorraft.spring.boot;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.coordination.table.TableSettings;
 import io.reactorraft.coordination.table.Tables;
+import io.reactorraft.spring.boot.internal.tables.DeclaredClasses;
 import io.reactorraft.spring.boot.internal.tables.TableMethods;
 import io.reactorraft.spring.boot.internal.tables.TableProperties;
 import io.reactorraft.spring.boot.internal.tables.TablesRunner;
@@ -14,11 +15,13 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 
 /** The beans for tables, also with {@code reactor-raft.enabled=false}. A client has them, too, so that it learns why it has no tables. */
 @ConditionalOnClass(Coordination.class)
 @EnableConfigurationProperties(TableProperties.class)
+@Import(RowJsonBeans.class)
 class TableBeans {
     @Bean
     @Lazy
@@ -27,9 +30,10 @@ class TableBeans {
             Coordination coordination,
             ObjectProvider<TableSettings> own,
             TableProperties properties,
+            DeclaredClasses declared,
             TablesRunner runner,
             TableMethods methods) {
-        Tables tables = runner.make(coordination, own.getIfAvailable(properties::settings));
+        Tables tables = runner.make(coordination, declared.notedIn(own.getIfAvailable(properties::settings)));
         methods.addDeclaredTo(tables);
         return tables;
     }
@@ -43,6 +47,11 @@ class TableBeans {
     @Bean
     TablesRunner raftTablesRunner(ApplicationContext context, TablesWatch watch) {
         return new TablesRunner(context, watch);
+    }
+
+    @Bean
+    DeclaredClasses raftDeclaredClasses() {
+        return new DeclaredClasses();
     }
 
     @Bean

@@ -15,7 +15,7 @@
  * <li>{@code internal.aot}: checking that the properties still fit the beans that were chosen ahead of time.
  * <li>This package's wiring: the auto-configurations.
  * <li>{@code internal.diagnostics}: reports on a failed start.
- * <li>{@code internal.web}: the refusals of guarded web handlers.
+ * <li>{@code internal.web}: the refusals of guarded web handlers, problem responses, and rows for a browser.
  * <li>{@code internal.monitoring}: the actuator's endpoints, and meters.
  * <li>{@code internal.shedlock}: ShedLock's locks.
  * <li>{@code internal.integration}: Spring Integration's locks and roles.

@@ -2,8 +2,10 @@ package io.reactorraft.spring.web;
 
 import io.reactorraft.Leadership;
 import io.reactorraft.RaftException;
+import io.reactorraft.coordination.table.ShapeException;
 import io.reactorraft.coordination.table.TableChange;
 import io.reactorraft.spring.boot.internal.web.EventStreams;
+import io.reactorraft.spring.boot.internal.web.IncompatibleData;
 import io.reactorraft.stream.GapException;
 import io.reactorraft.stream.Update;
 import java.time.Duration;
@@ -35,7 +37,8 @@ import reactor.util.context.ContextView;
  * }</pre>
  *
  * <p>The data is serialized by the JSON mapper of your web layer, so a sealed type inside it needs
- * {@code JsonTypeInfo}. The {@code type} field of a {@code next} event contains the simple name of the command's class.
+ * {@code JsonTypeInfo}. If Spring Boot has not built that mapper, add the bean {@code raftRowsModule} to it, or the rows of tables
+ * lose their subtypes. The {@code type} field of a {@code next} event contains the simple name of the command's class.
  * If a handler takes the {@code Last-Event-ID} header as a {@code Position} and the header is not valid, Spring
  * responds with 400.
  *
@@ -53,6 +56,10 @@ public final class RaftEvents {
     static final Duration MAX_WITHOUT_LEADER = Duration.ofSeconds(10);
 
     private static final Duration RECONNECT_DELAY = Duration.ofSeconds(1);
+
+    /** Only a repair or another release helps, and each attempt lists the rows again. */
+    private static final Duration RECONNECT_DELAY_AFTER_PROBLEM = Duration.ofSeconds(10);
+
     private static final Pattern CARRIAGE_RETURN = Pattern.compile("\r\n?");
 
     /** The attribute of a request in which MVC keeps its application context. */
@@ -74,7 +81,9 @@ public final class RaftEvents {
      *       {@code reset} or {@code next}. A browser sends the last id in the {@code Last-Event-ID} header when it
      *       reconnects.
      *   <li>For a {@link TableChange}, the event id is its id, if it has one. The event has no name, so a browser gets it in
-     *       {@code onmessage}.
+     *       {@code onmessage}. A {@code long} in its key is written as a string if a JavaScript number cannot hold it.
+     *   <li>After a {@link ShapeException}, the last event has the name {@code problem}, and a problem document as its data. A browser
+     *       then reconnects after ten seconds.
      *   <li>A comment is sent immediately and then every five seconds, so that proxies do not close an idle stream. In
      *       WebFlux, the starter also sets the headers that stop proxies from buffering or compressing the events.
      *   <li>The stream completes when {@code values} completes or is failed by the node, and before the web server
@@ -95,6 +104,7 @@ public final class RaftEvents {
         return Flux.merge(1, events, heartbeats)
                 .takeWhile(Optional::isPresent)
                 .map(Optional::orElseThrow)
+                .onErrorResume(error -> HAS_TABLES && error instanceof ShapeException, RaftEvents::problem)
                 .startWith(Mono.just(
                         RaftEvents.<T>heartbeat().retry(RECONNECT_DELAY).build()))
                 .transformDeferredContextual((all, context) -> {
@@ -142,6 +152,16 @@ public final class RaftEvents {
     private static boolean isOrderlyEnd(Throwable error) {
         return (error instanceof RaftException && !(error instanceof RaftException.Rejected))
                 || error instanceof GapException;
+    }
+
+    /** After an aborted connection, a page would show the rows so far as if they were all. An error could overtake this event. */
+    @SuppressWarnings("unchecked") // Spring writes a String as it is, whatever the declared type
+    private static <T> Mono<ServerSentEvent<T>> problem(Throwable unfit) {
+        LOG.error("A stream of events ends, because this release does not fit the stored data: {}", unfit.getMessage());
+        return Mono.just(ServerSentEvent.builder((T) IncompatibleData.JSON)
+                .event("problem")
+                .retry(RECONNECT_DELAY_AFTER_PROBLEM)
+                .build());
     }
 
     private static <T> ServerSentEvent.Builder<T> heartbeat() {

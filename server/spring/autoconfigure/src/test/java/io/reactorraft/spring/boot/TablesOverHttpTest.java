@@ -161,7 +161,7 @@ class TablesOverHttpTest {
         "large, 409, may have 262144",
         "full, 409, the tables are full",
         "key, 409, used for another request",
-        "shape, 503, Try again later"
+        "shape, 500, problem:incompatible-data"
     })
     void aCallerLearnsOfARejectionButNotOfClasses(String how, int status, String detail) {
         String answer = web.post()

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.reactorraft.Leadership;
 import io.reactorraft.RaftException;
 import io.reactorraft.Role;
+import io.reactorraft.coordination.table.ShapeException;
+import io.reactorraft.coordination.table.TableChange;
 import io.reactorraft.spring.boot.internal.web.EventStreams;
 import io.reactorraft.spring.boot.internal.web.ResponseInContext;
 import io.reactorraft.stream.GapException;
@@ -60,6 +62,11 @@ class RaftEventsTest {
         @GetMapping("/indented")
         Flux<ServerSentEvent<String>> indented() {
             return RaftEvents.sse(Flux.just(INDENTED));
+        }
+
+        @GetMapping("/unreadable")
+        Flux<ServerSentEvent<TableChange<Long, Long>>> unreadable() {
+            return RaftEvents.sse(Flux.error(new ShapeException("the class has a secret", null)));
         }
 
         @GetMapping("/other")
@@ -153,6 +160,13 @@ class RaftEventsTest {
                 .exchange()
                 .expectStatus()
                 .isBadRequest();
+    }
+
+    @Test
+    void aRowThatCannotBeReadEndsTheStreamWithAProblem() {
+        assertThat(body(client.get().uri("/unreadable")))
+                .containsPattern("event: ?problem\nretry: ?10000\ndata: ?\\{.*:problem:incompatible-data.*}\n\n$")
+                .doesNotContain("secret");
     }
 
     @Test

@@ -35,6 +35,8 @@ import org.springframework.web.bind.annotation.ResponseStatus;
 @ControllerAdvice
 @Order(Ordered.LOWEST_PRECEDENCE)
 public final class ProblemAdvice {
+    static final String TYPE_PREFIX = "urn:reactor-raft:problem:";
+
     private static final String BEAN = "raftProblemAdvice";
     private static final String BEAN_OF_TABLES = "raftTablesProblemAdvice";
     private static final Logger LOG = LoggerFactory.getLogger(ProblemAdvice.class);
@@ -65,11 +67,16 @@ public final class ProblemAdvice {
     @Order(Ordered.LOWEST_PRECEDENCE)
     static final class OfTables {
 
-        /** Nothing was written, and in a rollout an instance of another release can answer. */
+        /** No 503, because waiting does not help. The message names classes, so it goes to the log. */
         @ExceptionHandler(ShapeException.class)
         ResponseEntity<ProblemDetail> answer(Throwable thrown, ShapeException unfit) throws Throwable {
             rethrowIfItHasAStatus(thrown);
-            return unavailable(unfit, Duration.ZERO);
+            LOG.error("A request is answered with 500, because this release does not fit the stored data", unfit);
+            return problem(
+                    HttpStatus.INTERNAL_SERVER_ERROR,
+                    IncompatibleData.TYPE,
+                    IncompatibleData.DETAIL,
+                    new HttpHeaders());
         }
     }
 
@@ -136,7 +143,7 @@ public final class ProblemAdvice {
     private static ResponseEntity<ProblemDetail> problem(
             HttpStatus status, String type, String detail, HttpHeaders headers) {
         ProblemDetail problem = ProblemDetail.forStatusAndDetail(status, detail);
-        problem.setType(URI.create("urn:reactor-raft:problem:" + type));
+        problem.setType(URI.create(TYPE_PREFIX + type));
         return ResponseEntity.status(status)
                 .headers(headers)
                 .contentType(MediaType.APPLICATION_PROBLEM_JSON)
