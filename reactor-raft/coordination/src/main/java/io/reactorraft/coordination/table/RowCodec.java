@@ -3,6 +3,8 @@ package io.reactorraft.coordination.table;
 import io.reactorraft.Codec;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * A codec that describes its class, so that tables can keep rows whole while that class changes from release to release. The starter's
@@ -16,6 +18,23 @@ public interface RowCodec<T> extends Codec<T> {
     /** Encodes the request of {@link Tables#once}. Equal values must give equal bytes in every process, also if they contain sets. */
     default ByteBuffer encodeCanonical(T request) {
         return encode(request);
+    }
+
+    /**
+     * Splits the result of {@link #encodeCanonical} into the value at each path of its class, including those that are null. If the class
+     * gains a property, the other paths must keep their bytes. {@link Tables#once} then recognizes a retry by the paths that both classes
+     * have. If the map is empty, requests are only compared as a whole.
+     */
+    default Map<String, ByteBuffer> properties(ByteBuffer canonical) {
+        return Map.of();
+    }
+
+    /**
+     * Returns a bounded number of canonical forms that this request may have had before its class gained properties with defaults.
+     * {@link Tables#once} tries them on a request that release 0.8 has stored without its {@link #properties}.
+     */
+    default Stream<ByteBuffer> earlierForms(T request) {
+        return Stream.empty();
     }
 
     /**
