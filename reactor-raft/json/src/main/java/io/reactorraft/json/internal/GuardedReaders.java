@@ -139,7 +139,12 @@ final class GuardedReaders extends ValueDeserializerModifier {
     private Object whole(
             String text, Class<?> type, Object value, DeserializationContext context, @Nullable TimeZone zone) {
         if (isRefusing(context)) {
-            Narrowing.requireWhole(text, type, value, dialect, zone != null ? zone : context.getTimeZone());
+            Narrowing.requireWhole(
+                    isInput(context) ? InputTimes.withoutOffset(text, type) : text,
+                    type,
+                    value,
+                    dialect,
+                    zone != null ? zone : context.getTimeZone());
         }
         return value;
     }
@@ -161,6 +166,10 @@ final class GuardedReaders extends ValueDeserializerModifier {
     /** Whether the reader must not drop data. */
     static boolean isRefusing(DeserializationContext context) {
         return context.getAttribute(JsonBinding.Surplus.class) != null;
+    }
+
+    private static boolean isInput(DeserializationContext context) {
+        return context.getAttribute(JsonBinding.Surplus.class) == JsonBinding.Surplus.REFUSE_IN_INPUT;
     }
 
     /** Passes over a value, and tells whether it was more than null, zero, false or empty. */
@@ -209,6 +218,9 @@ final class GuardedReaders extends ValueDeserializerModifier {
                 return super.deserialize(json, context);
             }
             String text = json.getString();
+            if (type == Instant.class && isInput(context) && InputTimes.parse(text) instanceof Instant meant) {
+                return meant;
+            }
             return whole(text, type, super.deserialize(json, context), context, zone);
         }
     }

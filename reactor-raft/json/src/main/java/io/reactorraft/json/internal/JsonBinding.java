@@ -3,6 +3,7 @@ package io.reactorraft.json.internal;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadFeature;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.ObjectReader;
@@ -19,6 +20,8 @@ final class JsonBinding<T> {
     /** What a reader does with data that the class has no place for. */
     enum Surplus {
         REFUSE,
+        /** Like {@link #REFUSE}, for JSON that an operator has written. */
+        REFUSE_IN_INPUT,
         IGNORE
     }
 
@@ -27,10 +30,10 @@ final class JsonBinding<T> {
     private final ObjectReader refusing;
     private final Supplier<JsonMapper> trees;
 
-    JsonBinding(JsonMapper mapper, JavaType type, Supplier<JsonMapper> trees) {
+    JsonBinding(JsonMapper mapper, JavaType type, Supplier<JsonMapper> trees, boolean hasExactNodes) {
         this.trees = trees;
         this.writer = mapper.writerFor(type);
-        this.ignoring = mapper.readerFor(type);
+        this.ignoring = hasExactNodes ? ExactNodes.addTo(mapper.readerFor(type)) : mapper.readerFor(type);
         this.refusing = ignoring.withAttribute(Surplus.class, Surplus.REFUSE)
                 .without(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
                 .withoutFeatures(
@@ -43,11 +46,31 @@ final class JsonBinding<T> {
     }
 
     T read(byte[] json, Surplus surplus) {
-        return call("read", () -> (surplus == Surplus.REFUSE ? refusing : ignoring).readValue(json));
+        return call("read", () -> reader(surplus).readValue(json));
     }
 
     T read(String json, Surplus surplus) {
-        return call("read", () -> (surplus == Surplus.REFUSE ? refusing : ignoring).readValue(json));
+        return call("read", () -> reader(surplus).readValue(json));
+    }
+
+    private ObjectReader reader(Surplus surplus) {
+        return switch (surplus) {
+            case REFUSE -> refusing;
+            case REFUSE_IN_INPUT -> refusing.withAttribute(Surplus.class, surplus);
+            case IGNORE -> ignoring;
+        };
+    }
+
+    /** Like {@link #readTree}, but refuses a repeated property, and anything after the value. */
+    @Nullable
+    Object readStrictTree(String json) {
+        return call(
+                "read",
+                () -> trees.get()
+                        .readerFor(Object.class)
+                        .with(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+                        .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+                        .readValue(json));
     }
 
     /** Reads maps, lists and plain values, whatever the mapper's settings are. */

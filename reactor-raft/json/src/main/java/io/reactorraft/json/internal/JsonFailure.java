@@ -14,6 +14,7 @@ final class JsonFailure extends IllegalArgumentException {
 
     private final String path;
     private final boolean isLimit;
+    private final String cure;
 
     /**
      * Creates the failure.
@@ -22,7 +23,17 @@ final class JsonFailure extends IllegalArgumentException {
      * @param isLimit whether a limit of the parser caused it
      */
     JsonFailure(String message, String path, boolean isLimit, @Nullable Throwable cause) {
-        super(message, cause);
+        this(message, "", path, isLimit, cause);
+    }
+
+    /** Refuses stored JSON. The cure is for a developer, and does not apply to an operator's input. */
+    JsonFailure(String reason, String cure) {
+        this(reason, ". " + cure, "", false, null);
+    }
+
+    private JsonFailure(String reason, String cure, String path, boolean isLimit, @Nullable Throwable cause) {
+        super(reason + cure, cause);
+        this.cure = cure;
         this.path = path;
         this.isLimit = isLimit;
     }
@@ -42,6 +53,18 @@ final class JsonFailure extends IllegalArgumentException {
 
     boolean isLimit() {
         return isLimit;
+    }
+
+    /** The message of the innermost cause, without a cure. */
+    String reason() {
+        Throwable root = root();
+        String message =
+                Objects.requireNonNullElse(root.getMessage(), root.getClass().getName());
+        return switch (root) {
+            case JsonFailure own -> message.substring(0, message.length() - own.cure.length());
+            case JacksonException ofJackson -> ofJackson.getOriginalMessage();
+            default -> message;
+        };
     }
 
     /** The innermost cause, or this failure if it has none. */

@@ -15,10 +15,21 @@ import tools.jackson.databind.json.JsonMapper;
 final class JsonMapping {
     private final JsonMapper mapper;
     private final Supplier<JsonMapper> trees;
+    private final boolean hasExactNodes;
 
     JsonMapping(JsonMapper mapper) {
+        this(mapper, new Lazy<>(() -> DefaultMappers.forTrees(mapper)), false);
+    }
+
+    private JsonMapping(JsonMapper mapper, Supplier<JsonMapper> trees, boolean hasExactNodes) {
         this.mapper = mapper;
-        this.trees = new Lazy<>(() -> DefaultMappers.forTrees(mapper));
+        this.trees = trees;
+        this.hasExactNodes = hasExactNodes;
+    }
+
+    /** Only rows are read with {@link ExactNodes}, because members of all releases must read a command alike. */
+    JsonMapping forRows() {
+        return new JsonMapping(mapper, trees, true);
     }
 
     /** Returns a copy with what the codecs add. */
@@ -40,7 +51,7 @@ final class JsonMapping {
     }
 
     <T> JsonBinding<T> bind(Type type) {
-        return new JsonBinding<>(mapper, mapper.constructType(type), trees);
+        return new JsonBinding<>(mapper, mapper.constructType(type), trees, hasExactNodes);
     }
 
     JsonTypes types() {

@@ -2,9 +2,15 @@ package io.reactorraft.json.internal;
 
 import io.reactorraft.coordination.table.RowCodec;
 import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +26,7 @@ final class JsonRowCodec<T> implements RowCodec<T> {
     private final JsonMapping mapping;
     private final JsonSchema own;
     private final RowTrees trees;
+    private final RequestTrees requests;
 
     /** @param writer throws if a value would not come back */
     JsonRowCodec(
@@ -30,6 +37,7 @@ final class JsonRowCodec<T> implements RowCodec<T> {
         this.mapping = mapping;
         this.own = new JsonSchema(nodes, mapping, false);
         this.trees = new RowTrees(own);
+        this.requests = new RequestTrees(own);
     }
 
     @Override
@@ -51,23 +59,78 @@ final class JsonRowCodec<T> implements RowCodec<T> {
         }
     }
 
+    @Override
+    public T decodeInput(ByteBuffer row) {
+        byte[] json = JsonMark.NONE.removeFrom(row);
+        T value;
+        try {
+            value = reader.read(json, JsonBinding.Surplus.REFUSE_IN_INPUT);
+        } catch (JsonFailure unreadable) {
+            throw new InputCheck(own, typeName, inputTreeOf(json)).explain(unreadable);
+        }
+        if (value == null) {
+            throw new IllegalArgumentException("a row cannot be null");
+        }
+        byte[] stored = writer.apply(value);
+        if (!Arrays.equals(stored, json)) {
+            new InputCheck(own, typeName, inputTreeOf(json)).requireSame(inputTreeOf(stored));
+        }
+        return value;
+    }
+
+    private @Nullable Object inputTreeOf(byte[] json) {
+        try {
+            StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(json));
+            return reader.binding().readStrictTree(StoredJson.asText(json));
+        } catch (CharacterCodingException malformed) {
+            throw new IllegalArgumentException("the row is not in UTF-8", malformed);
+        } catch (JsonFailure malformed) {
+            throw new IllegalArgumentException("the row is not valid JSON: " + malformed.reason(), malformed);
+        }
+    }
+
     /** A result has no shape. An added property is passed over, but not if another one is missing, as after a rename. */
     @Override
     public T decodeResult(ByteBuffer bytes) {
-        Object stored = treeOf(bytes);
-        Object known = trees.known(stored);
-        if (!Objects.equals(known, stored)) {
+        try {
+            return decode(bytes);
+        } catch (IllegalArgumentException unreadable) {
+            Object known = trees.known(treeOf(bytes));
             T result = decode(bytesOf(known));
-            if (Objects.equals(treeOf(encode(result)), known)) {
-                return result;
+            if (!Objects.equals(treeOf(encode(result)), known)) {
+                throw unreadable;
             }
+            return result;
         }
-        return decode(bytes);
     }
 
     @Override
     public ByteBuffer encodeCanonical(T value) {
         return bytesOf(trees.canonical(treeOf(encode(value))));
+    }
+
+    @Override
+    public Map<String, ByteBuffer> properties(ByteBuffer canonical) {
+        Map<String, ByteBuffer> all = new HashMap<>();
+        requests.properties(treeOf(canonical)).forEach((path, value) -> all.put(path, bytesOf(value)));
+        return all;
+    }
+
+    @Override
+    public Stream<ByteBuffer> earlierForms(T request) {
+        ByteBuffer canonical = encodeCanonical(request);
+        return requests.withoutDefaults(treeOf(encode(request)), tree -> isOtherForm(tree, canonical))
+                .map(tree -> bytesOf(trees.canonical(tree)));
+    }
+
+    /** Whether the tree has other canonical bytes, and is still read as the same request. */
+    private boolean isOtherForm(@Nullable Object tree, ByteBuffer canonical) {
+        try {
+            return !bytesOf(trees.canonical(tree)).equals(canonical)
+                    && encodeCanonical(decode(bytesOf(tree))).equals(canonical);
+        } catch (IllegalArgumentException _) {
+            return false; // the class requires the omitted property
+        }
     }
 
     private @Nullable Object treeOf(ByteBuffer json) {

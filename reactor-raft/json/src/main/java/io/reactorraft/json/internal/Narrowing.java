@@ -115,10 +115,7 @@ final class Narrowing {
 
     static JsonFailure refusal(String what) {
         return new JsonFailure(
-                "the JSON has " + what
-                        + ". Run the release that wrote it. Or keep the former type, or convert the property in a @JsonMigration",
-                "",
-                false,
-                null);
+                "the JSON has " + what,
+                "Run the release that wrote it. Or keep the former type, or convert the property in a @JsonMigration");
     }
 }

@@ -107,7 +107,7 @@ record RowTrees(JsonSchema own) {
             Set<Object> names = new LinkedHashSet<>(is.keySet());
             names.addAll(was.keySet());
             for (Object name : names) {
-                String step = place.node.containsKey(JsonSchema.VALUES) ? "[]" : "." + name; // a key of a map is data
+                String step = place.isMap() ? "[]" : "." + name; // a key of a map is data
                 if (!is.containsKey(name) && place.isUnknown(name)) {
                     merged.put(name, was.get(name));
                 } else {
@@ -149,7 +149,7 @@ record RowTrees(JsonSchema own) {
         if (value instanceof List<?> elements) {
             elements.forEach(each -> forEachObject(place.element(), each, visitor));
         } else if (value instanceof Map<?, ?> object) {
-            if (place.node.containsKey(JsonSchema.PROPERTIES)) {
+            if (place.node().containsKey(JsonSchema.PROPERTIES)) {
                 visitor.accept(number, object);
             }
             object.forEach((name, content) -> forEachObject(place.child(name), content, visitor));
@@ -166,7 +166,7 @@ record RowTrees(JsonSchema own) {
         Place place = placeOf(number, value);
         if (value instanceof List<?> elements) {
             Stream<@Nullable Object> all = elements.stream().map(each -> canonical(place.element(), each));
-            return (place.node.containsKey(JsonSchema.SET) ? all.sorted(Comparator.comparing(String::valueOf)) : all)
+            return (place.node().containsKey(JsonSchema.SET) ? all.sorted(Comparator.comparing(String::valueOf)) : all)
                     .toList();
         }
         if (!(value instanceof Map<?, ?> object)) {
@@ -175,9 +175,9 @@ record RowTrees(JsonSchema own) {
         Map<String, @Nullable Object> sorted = new TreeMap<>();
         object.forEach((name, content) -> {
             boolean isDefault = content == null
-                    || (JsonSchema.listAt(place.node, JsonSchema.PRIMITIVE).contains(name)
+                    || (JsonSchema.listAt(place.node(), JsonSchema.PRIMITIVE).contains(name)
                             && !JsonSchema.hasData(content));
-            if (!isDefault || !place.node.containsKey(JsonSchema.PROPERTIES)) {
+            if (!isDefault || !place.node().containsKey(JsonSchema.PROPERTIES)) {
                 sorted.put(name.toString(), canonical(place.child(name), content));
             }
         });
@@ -185,38 +185,6 @@ record RowTrees(JsonSchema own) {
     }
 
     private Place placeOf(@Nullable Object number, @Nullable Object value) {
-        Map<?, ?> node = own.node(number);
-        return node.get(JsonSchema.TYPE_ID) instanceof String typeId
-                        && !typeId.isEmpty()
-                        && value instanceof Map<?, ?> object
-                ? new Place(
-                        own.node(JsonSchema.mapAt(node, JsonSchema.SUBTYPES).get(String.valueOf(object.get(typeId)))),
-                        typeId,
-                        String.valueOf(object.get(typeId)))
-                : new Place(node, "", "");
-    }
-
-    /** The node that describes a value, and the property and name of its subtype. Below an empty node, nothing counts as unknown. */
-    private record Place(Map<?, ?> node, String typeId, String subtype) {
-
-        boolean isUnknown(Object name) {
-            return node.get(JsonSchema.PROPERTIES) instanceof Map<?, ?> properties
-                    && (!properties.containsKey(name)
-                            || JsonSchema.listAt(node, JsonSchema.FORMER).contains(name))
-                    && !name.equals(typeId)
-                    && !node.containsKey(JsonSchema.KEEPS_OTHERS);
-        }
-
-        @Nullable
-        Object child(Object name) {
-            return node.containsKey(JsonSchema.VALUES)
-                    ? node.get(JsonSchema.VALUES)
-                    : JsonSchema.mapAt(node, JsonSchema.PROPERTIES).get(name);
-        }
-
-        @Nullable
-        Object element() {
-            return node.get(node.containsKey(JsonSchema.SET) ? JsonSchema.SET : JsonSchema.LIST);
-        }
+        return Place.of(own, number, value);
     }
 }

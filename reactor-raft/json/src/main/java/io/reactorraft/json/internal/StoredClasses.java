@@ -242,8 +242,7 @@ final class StoredClasses {
 
     /** The one instance of a Kotlin {@code object}; null for any other class. */
     static @Nullable Object singleton(Class<?> type) {
-        if (Stream.of(type.getDeclaredAnnotations())
-                .noneMatch(each -> each.annotationType().getName().equals("kotlin.Metadata"))) {
+        if (!ValueClasses.isOfKotlin(type)) {
             return null;
         }
         return Reflection.fields(type)

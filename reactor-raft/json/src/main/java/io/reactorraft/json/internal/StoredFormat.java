@@ -30,6 +30,12 @@ public final class StoredFormat {
         <T> JsonReader<T> reader(Type type) {
             return new JsonReader<>(type, main, fallbacks);
         }
+
+        Mappers forRows() {
+            return new Mappers(
+                    main.forRows(),
+                    () -> fallbacks.get().stream().map(JsonMapping::forRows).toList());
+        }
     }
 
     /** The usual results, which the default mappers cannot change. */
@@ -90,24 +96,25 @@ public final class StoredFormat {
      * @throws IllegalArgumentException if values of the type cannot come back
      */
     public <T> JsonCodec<T> codec(Type type, JsonCodec.Use use) {
-        return new JsonCodec<>(trip(type, use == JsonCodec.Use.STATE), shape(type), exact.main(), use);
+        TypeCheck.Role role = use == JsonCodec.Use.STATE ? TypeCheck.Role.STATE : TypeCheck.Role.MESSAGE;
+        return new JsonCodec<>(trip(type, role), shape(type), exact.main(), use);
     }
 
     /** Like {@link #codec}, for the tables. */
     public <T> Codec<T> rowCodec(Class<T> type) {
-        RoundTrip<T> trip = trip(type, false);
+        RoundTrip<T> trip = trip(type, TypeCheck.Role.ROW);
         return new JsonRowCodec<>(
                 trip.typeName(),
-                trip::writeRow,
+                ErasedTypes.guard(type, trip::writeRow),
                 trip.exact(),
                 exact.main(),
                 shape(type).get().nodes());
     }
 
-    private <T> RoundTrip<T> trip(Type type, boolean isState) {
+    private <T> RoundTrip<T> trip(Type type, TypeCheck.Role role) {
         JsonTypes types = exact.main().types();
         Type resolved = types.resolve(type);
-        new TypeCheck(types, isState).requireReadable(resolved);
+        new TypeCheck(types, role).requireReadable(resolved);
         String name = types.classOf(resolved).getSimpleName();
         Supplier<Optional<JsonReader<T>>> jackson2 =
                 new Lazy<>(() -> shape(type).get().hasChoiceOfConstructors()
@@ -115,7 +122,7 @@ public final class StoredFormat {
                         : Optional.empty());
         return new RoundTrip<>(
                 name,
-                exact.reader(type),
+                (role == TypeCheck.Role.ROW ? exact.forRows() : exact).reader(type),
                 new UnmarkedJson<>(name, former.reader(type), jackson2, layouts),
                 layouts,
                 source.isOwn() && SCALARS.contains(types.classOf(resolved)));

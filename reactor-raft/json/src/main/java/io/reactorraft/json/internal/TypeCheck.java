@@ -28,27 +28,53 @@ import tools.jackson.databind.annotation.JsonDeserialize;
 
 /** Finds a declared type whose values cannot come back from JSON, so that the start fails instead of a later command or snapshot. */
 final class TypeCheck {
-    private static final Set<Class<?>> UNTYPED = Set.of(Object.class, Serializable.class, Number.class);
+    /** What the values of the type are. */
+    enum Role {
+        MESSAGE,
+        /** A state has stricter rules, because nobody can be refused any more when a value turns out to be unfit. */
+        STATE,
+        /** Any value of the tables, which know only its class. */
+        ROW
+    }
+
+    static final Set<Class<?>> UNTYPED = Set.of(Object.class, Serializable.class, Number.class);
     private static final String JACKSON_2 = "com.fasterxml.jackson.databind.";
     private static final ZonedDateTime SAMPLE = ZonedDateTime.parse("2001-02-03T04:05:06Z");
 
     private final JsonTypes types;
     private final boolean isState;
+    private final boolean isRow;
     private final Set<Type> met = new HashSet<>();
 
-    /**
-     * Creates a check for one type.
-     *
-     * @param isState a state has stricter rules, because nobody can be refused any more when a value turns out to be unfit
-     */
-    TypeCheck(JsonTypes types, boolean isState) {
+    /** Creates a check for one type. */
+    TypeCheck(JsonTypes types, Role role) {
         this.types = types;
-        this.isState = isState;
+        this.isState = role == Role.STATE;
+        this.isRow = role == Role.ROW;
     }
 
     /** Throws an {@link IllegalArgumentException} with the path and a cure. */
     void requireReadable(Type root) {
-        check(root, types.classOf(root).getSimpleName());
+        Class<?> raw = types.classOf(root);
+        check(root, raw.getSimpleName());
+        checkErased(raw, raw.getSimpleName());
+    }
+
+    private void checkErased(Class<?> type, String path) {
+        Type marked = isRow ? ErasedTypes.marked(type, types) : null;
+        if (marked != null) {
+            check(marked, path);
+        }
+    }
+
+    private static void requireUnerased(Class<?> type, String path) {
+        if (type == ErasedTypes.Unknown.class) {
+            throw refusal(
+                    path,
+                    "has the type of a type parameter, which is erased, so a record would come back as a map. "
+                            + ErasedTypes.CURE
+                            + ". If the property holds only what JSON gives back, confirm that with @JsonDeserialize on it");
+        }
     }
 
     private void check(Type type, String path) {
@@ -57,6 +83,7 @@ final class TypeCheck {
         }
         Class<?> raw = types.classOf(type);
         requirePorted(raw, path);
+        requireUnerased(raw, path);
         Type content = types.contentOf(type);
         if (content != null && types.annotation(type, JsonDeserialize.class) == null) {
             Type key = types.keyOf(type);
@@ -82,6 +109,7 @@ final class TypeCheck {
     private void checkKey(Type key, String path) {
         Class<?> raw = types.classOf(key);
         requirePorted(raw, path + "[key]");
+        requireUnerased(raw, path + "[key]");
         if (!types.readsKey(key) || (isState && UNTYPED.contains(raw))) {
             throw refusal(
                     path,
@@ -93,6 +121,11 @@ final class TypeCheck {
 
     private void checkClass(Type type, Class<?> raw, String path) {
         Reading reading = requireReader(type, path, () -> checkProperties(declared(type), path));
+        if (isRow
+                && types.annotation(type, JsonDeserialize.class) == null
+                && ValueClasses.obstacle(reading, types) instanceof String why) {
+            throw refusal(path, why);
+        }
         boolean hasTypeId = types.hasTypeId(type);
         if (hasTypeId) {
             checkSubtypes(reading.self(), path);
@@ -108,7 +141,10 @@ final class TypeCheck {
             throw refusal(
                     path,
                     "is a " + raw.getName() + ", which Jackson cannot create. Make it a record, or give it a"
-                            + " constructor without parameters or a @JsonCreator");
+                            + " constructor without parameters or a @JsonCreator"
+                            + (ValueClasses.isOfKotlin(raw) && !JsonTypes.isOfPlatform(raw)
+                                    ? ". Kotlin's classes need jackson-module-kotlin"
+                                    : ""));
         }
         if (reading.kind() == Reading.Kind.BY_PROPERTIES && !JsonTypes.isOfPlatform(raw)) {
             checkProperties(reading.properties(), path);
@@ -146,7 +182,20 @@ final class TypeCheck {
                 && JsonTypes.CUSTOMIZING.stream().map(part.annotations()).allMatch(Objects::isNull)) {
             throw refusal(path, "has no known subtypes. List them in @JsonSubTypes");
         }
-        concrete.forEach(each -> check(types.resolve(each), path + "(" + each.getSimpleName() + ")"));
+        // Jackson passes the type arguments of a base on to its subtypes.
+        boolean isErased = part.base().getTypeParameters().length == 0
+                || types.parameters(part.type()).contains(types.resolve(ErasedTypes.Unknown.class));
+        for (Class<?> each : concrete) {
+            String below = path + "(" + each.getSimpleName() + ")";
+            check(types.resolve(each), below);
+            if (isErased) {
+                checkErased(each, below);
+            }
+            if (isRow && ValueClasses.isOfKotlin(each) && ValueClasses.isUnboxed(types.reading(each))) {
+                throw refusal(
+                        below, "is a value class, which Jackson writes without its type id. Make it a data class");
+            }
+        }
     }
 
     private void checkProperties(List<Part> properties, String owner) {

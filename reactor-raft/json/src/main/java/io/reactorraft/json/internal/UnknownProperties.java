@@ -48,10 +48,7 @@ final class UnknownProperties {
                         + "\"), convert it in a @JsonMigration, or drop it with @JsonIgnoreProperties(\"" + name
                         + "\") on the class";
         return new JsonFailure(
-                "the JSON has the property '" + name + "', which " + type.getName() + " does not read. " + cure,
-                "",
-                false,
-                null);
+                "the JSON has the property '" + name + "', which " + type.getName() + " does not read", cure);
     }
 
     /** The class that a builder builds, or else the class itself. */

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** Finds the first difference between a Java value and its decoded copy. An instance makes one comparison. */
 final class ValueComparison {
@@ -118,7 +119,16 @@ final class ValueComparison {
         if (!isTree && value.getClass() != copy.getClass()) {
             return otherClass(value, copy);
         }
-        return text != null && text.equals(layouts.text(copy)) ? null : differs(NOT_WRITTEN);
+        if (text != null && text.equals(layouts.text(copy))) {
+            return null;
+        }
+        if (value instanceof JsonNode tree && copy instanceof JsonNode other) {
+            return rule == Rule.MESSAGE && ExactNodes.areEqual(tree, other)
+                    ? null
+                    : differs(
+                            "is a JsonNode whose numbers do not all come back. Store them as text, or declare them in a record");
+        }
+        return differs(NOT_WRITTEN);
     }
 
     @SuppressWarnings("ReferenceEquality")

@@ -6,6 +6,8 @@
  *   <li>{@code RoundTrip} writes a value only if {@code ValueComparison} finds no difference to its copy.
  *   <li>{@code UnknownProperties}, {@code UnreportedProperties} and {@code Narrowing} keep reading from dropping data.
  *   <li>{@code JsonShape} describes a type, so that two releases can tell what the other one reads.
+ *   <li>{@code InputCheck} refuses an operator's row that would be stored with another meaning.
+ *   <li>{@code RequestTrees} lets a release recognize the retry of a request whose class has changed.
  *   <li>{@code ValueHash} compares replicas.
  *   <li>{@code JsonMark} says in which {@code Dialect} stored JSON is read, so that a replay gives each entry its first meaning.
  * </ul>
