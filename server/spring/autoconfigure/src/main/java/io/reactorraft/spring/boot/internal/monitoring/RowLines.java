@@ -125,7 +125,7 @@ final class RowLines {
                 throw new IllegalArgumentException("the key is too long");
             }
         }
-        return key;
+        return List.copyOf(key);
     }
 
     private static String component(JsonParser parser) {

@@ -210,9 +210,10 @@ final class RowReader {
         if (garbled instanceof StreamConstraintsException) {
             return "it is too large: " + message.replaceFirst(FOR_PROGRAMMERS, ")");
         }
-        String place = " in line " + parser.currentLocation().getLineNr();
+        int line = parser.currentLocation().getLineNr();
+        String place = start == null || start.getLineNr() == line ? "" : " in line " + line;
         if (message.startsWith("Invalid UTF-") || message.startsWith("Illegal character ((CTRL-CHAR")) {
-            return "it is not UTF-8" + place + ", or has a typographic quote or blank there:"
+            return "it is not UTF-8" + place + ", or has a typographic quote or blank:"
                     + " save the file as UTF-8, unpacked and with plain quotes";
         }
         return "it is not JSON" + place + ": " + message.replaceFirst(FOR_PROGRAMMERS, "");

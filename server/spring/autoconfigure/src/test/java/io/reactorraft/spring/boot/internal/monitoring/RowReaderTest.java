@@ -156,7 +156,7 @@ class RowReaderTest {
                 Arguments.of("{'key':[" + "1,".repeat(RowLines.MAX_KEY_COMPONENTS) + "1]}", "key is too long"),
                 Arguments.of("{'rows':7,'file':'a'}", "a page has only"),
                 Arguments.of("[['2',1]]", "no JSON object"),
-                Arguments.of("key,value", "not JSON in line 2"),
+                Arguments.of("key,value", "not JSON: Unrecognized token 'key'"),
                 Arguments.of("{“key”:['2']}", "was expecting double-quote"),
                 Arguments.of("{'value':" + "[".repeat(2 * RowLines.MAX_VALUE_DEPTH), "nesting depth"),
                 Arguments.of("{'base64':'" + tooLong + "'}", "too large"),
