@@ -119,8 +119,10 @@ class TutorialTest {
                 "curl shows the seats",
                 () -> watch.expected().matcher(curl.output()).find());
 
+        window.holdTheStream();
         window.clickTwiceAtOnce(MARKUP, 12);
         window.awaitText("12 · " + MARKUP);
+        window.releaseTheStream();
         window.clickAgain(12);
         window.clickAs("Grace", 12);
         assertThat(window.posts())
@@ -134,6 +136,9 @@ class TutorialTest {
         window.clickAs(" ", 11);
         window.awaitText("a name has 1 to 40 characters");
         window.checkWidths("live");
+        await(
+                "a click is no longer part of the double click",
+                () -> window.is("performance.now() > firstClickAt + 1000"));
         window.clickAs(MARKUP, 12);
         window.awaitText(MARKUP + " · paid");
     }
@@ -180,6 +185,11 @@ class TutorialTest {
                 .orElseThrow();
         int streams = window.streams();
         requireNonNull(running.remove(other)).stop();
+        Instant clicked = Instant.now();
+        window.clickAs("Lin", 9); // Most likely, the page is still live.
+        await("the click is answered", () -> window.is("/Not confirmed|Nothing was sent/.test(problem.textContent)"));
+        assertThat(Duration.between(clicked, Instant.now())).isLessThan(Duration.ofSeconds(8));
+        await("the page gives up", () -> window.is("waiting.size === 0"));
         window.awaitText("Not live");
         window.clickAs("Grace", 10);
         window.awaitText("Nothing was sent");

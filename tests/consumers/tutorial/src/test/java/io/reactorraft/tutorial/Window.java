@@ -102,12 +102,26 @@ final class Window {
 
     void clickTwiceAtOnce(String name, int seat) {
         evaluate("guest.value = " + JSON.valueToTree(name));
-        evaluate("[1, 2].forEach(() => seats.children[" + (seat - 1) + "].click())");
+        evaluate("window.firstClickAt = performance.now(); [1, 2].forEach(() => seats.children[" + (seat - 1)
+                + "].click())");
     }
 
-    /** The second click of a double click. */
+    /** The second click of a slow double click. Then that of a double tap, which some browsers count as a first click. */
     void clickAgain(int seat) {
-        evaluate("seats.children[" + (seat - 1) + "].dispatchEvent(new MouseEvent('click', {detail: 2}))");
+        evaluate("""
+                for (const [detail, delay] of [[2, 900], [1, 200]]) {
+                  const click = Object.defineProperty(new MouseEvent('click', {detail}), 'timeStamp', {value: firstClickAt + delay});
+                  seats.children[%d].dispatchEvent(click);
+                }""".formatted(seat - 1));
+    }
+
+    /** Until {@link #releaseTheStream}, the page does not see the changes that arrive. */
+    void holdTheStream() {
+        evaluate("window.held = []; window.realApply = apply; apply = change => held.push(change)");
+    }
+
+    void releaseTheStream() {
+        evaluate("apply = realApply; held.forEach(apply)");
     }
 
     /** With {@code -Dtutorial.pictures=FOLDER}, pictures of both widths are written there. */
