@@ -134,13 +134,19 @@ final class LocalCoordination implements Coordination, OnBackend, TableSource {
     }
 
     LocalTables tables(TableSettings settings, TableHost host, Scheduler functions, Scheduler blocking) {
+        return tables(settings, host, functions, blocking, Long.MAX_VALUE);
+    }
+
+    LocalTables tables(
+            TableSettings settings, TableHost host, Scheduler functions, Scheduler blocking, long maxReaderBytes) {
         if (!(group instanceof PartGroup part)) {
             throw new UnsupportedOperationException(
                     "a client of servers has no tables, because each instance must hold all rows."
                             + " Make the instances members of a group, with a database or with data directories, or use the shared map");
         }
         Workers own = new Workers(workers.owner(), workers.signals(), blocking, workers.nanoTime());
-        return new LocalTables(part.tableLog(own), own, functions, this::leadership, settings, host).start();
+        return new LocalTables(part.tableLog(own), own, functions, this::leadership, settings, host, maxReaderBytes)
+                .start();
     }
 
     @Override

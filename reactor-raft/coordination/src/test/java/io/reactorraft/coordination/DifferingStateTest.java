@@ -5,35 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.reactorraft.Alarm;
 import io.reactorraft.Codec;
-import io.reactorraft.Member;
-import io.reactorraft.RaftConfig;
-import io.reactorraft.RaftNode;
-import io.reactorraft.VirtualNode;
-import io.reactorraft.coordination.internal.replica.PartGroup;
-import io.reactorraft.coordination.internal.rules.Limits;
+import io.reactorraft.coordination.internal.rules.Rules;
 import io.reactorraft.coordination.internal.state.CoordinationState;
 import io.reactorraft.coordination.internal.state.OwnerSession;
 import io.reactorraft.coordination.internal.store.KeyTable;
 import io.reactorraft.coordination.internal.store.StoreView;
 import io.reactorraft.coordination.internal.store.Versioned;
-import io.reactorraft.coordination.internal.table.TableHost;
-import io.reactorraft.coordination.internal.threads.Workers;
 import io.reactorraft.coordination.proto.Kind;
 import io.reactorraft.coordination.proto.StoredJob;
 import io.reactorraft.coordination.table.Table;
-import io.reactorraft.coordination.table.TableSettings;
-import io.reactorraft.coordination.table.Tables;
 import io.reactorraft.internal.check.OutcomeChecks;
-import io.reactorraft.internal.node.LocalNode;
-import io.reactorraft.testkit.internal.memory.InMemoryDisk;
-import io.reactorraft.testkit.internal.memory.InMemoryLogStore;
-import io.reactorraft.testkit.internal.memory.InMemorySnapshotStore;
-import io.reactorraft.testkit.internal.processes.SimulatedProcess;
 import io.reactorraft.testkit.internal.processes.SimulatedWorld;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -45,15 +29,11 @@ import reactor.core.publisher.Mono;
 
 /** Three members with default settings compare their coordination, in virtual time. They have a row, an entry, a lock and a job. */
 class DifferingStateTest {
-    private static final List<Member> MEMBERS = Stream.of("n1", "n2", "n3")
-            .map(id -> Member.voter(id, id + ":7000"))
-            .toList();
-
     /** The interval of the comparisons, and two heartbeats for the request and its answer. */
     private static final int ROUND_SECONDS = 75;
 
     private final SimulatedWorld world = new SimulatedWorld(1, null);
-    private final List<Instance> instances = MEMBERS.stream().map(Instance::new).toList();
+    private final List<VirtualMember> instances = VirtualMember.three(world, this::fail, _ -> Rules.LATEST_VERSION);
 
     /** Each changes one thing in the state of one member, beside the log. */
     enum Damage {
@@ -94,50 +74,10 @@ class DifferingStateTest {
         }
     }
 
-    private final class Instance {
-        final CoordinationState state = new CoordinationState();
-        final RaftNode<Void, Void> node;
-        final LocalCoordination coordination;
-        final Tables tables;
-
-        Instance(Member self) {
-            SimulatedProcess process = world.newProcess(self.address(), 0);
-            InMemoryDisk disk = process.newDisk();
-            node = VirtualNode.create(
-                    new VirtualNode.Place(
-                            self,
-                            MEMBERS,
-                            List.of(),
-                            RaftConfig.defaults(),
-                            process.newTransport(),
-                            new InMemoryLogStore(disk),
-                            new InMemorySnapshotStore(disk)),
-                    VirtualNode.electionOnly(),
-                    Map.of("coordination", state),
-                    new VirtualNode.Clockwork(
-                            process.newThread(),
-                            process.newThread(),
-                            process.newThread(),
-                            process.wallClock(),
-                            process::nanoTime,
-                            process.nextSeed()));
-            Workers workers =
-                    new Workers(process.newThread(), process.newThread(), process.newThread(), process::nanoTime);
-            coordination = (LocalCoordination) Wiring.start(new PartGroup(node), workers, Limits.DEFAULT_SESSION_TIME);
-            tables = coordination.tables(
-                    TableSettings.DEFAULTS, TableHost.NONE, process.newThread(), process.newThread());
-            node.start().subscribe(null, DifferingStateTest.this::fail);
-        }
-
-        OutcomeChecks.Compared compared() {
-            return ((LocalNode<?, ?>) node).applier().application().checks().compared();
-        }
-    }
-
     @BeforeEach
     void useEverything() {
         pass(10);
-        Instance first = instances.getFirst();
+        VirtualMember first = instances.getFirst();
         Table<String, String> names = first.tables.table("names", String.class, String.class);
         first.tables.execute(tx -> tx.put(names, "a", "1")).subscribe(null, this::fail);
         first.coordination.map("shared", Codec.utf8()).put("b", "2").subscribe(null, this::fail);
@@ -151,7 +91,7 @@ class DifferingStateTest {
     @Tag("slow")
     @EnumSource
     void aMemberWhoseStateDiffersRaisesTheAlarmAlone(Damage damage) {
-        Instance damaged = follower();
+        VirtualMember damaged = follower();
 
         damage.plant(damaged.state);
         pass(ROUND_SECONDS);
@@ -167,7 +107,7 @@ class DifferingStateTest {
 
     @Test
     void anIdleGroupComparesItsStatesInTheChecksOfItsHeartbeats() {
-        Instance follower = follower();
+        VirtualMember follower = follower();
         OutcomeChecks.Compared before = follower.compared();
         long entriesBefore = follower.node.status().appliedIndex();
         long beatsBefore = beats(follower);
@@ -194,13 +134,13 @@ class DifferingStateTest {
         assertThat(captured.getAsLong()).isEqualTo(hash).isNotEqualTo(state.hash());
     }
 
-    private static long beats(Instance instance) {
+    private static long beats(VirtualMember instance) {
         return instance.state.sessions().values().stream()
                 .mapToLong(OwnerSession::beat)
                 .sum();
     }
 
-    private Instance follower() {
+    private VirtualMember follower() {
         return instances.stream()
                 .filter(each -> !each.node.status().leadership().leading())
                 .findFirst()
@@ -208,12 +148,7 @@ class DifferingStateTest {
     }
 
     private void pass(long seconds) {
-        long limit = world.now() + TimeUnit.SECONDS.toNanos(seconds);
-        boolean goesOn = true;
-        while (goesOn) {
-            goesOn = world.step(limit);
-        }
-        assertThat(world.report(1).violation()).isNull();
+        VirtualMember.pass(world, seconds);
     }
 
     private void fail(Throwable error) {

@@ -40,15 +40,19 @@ public enum Rules {
     FIFTH,
 
     /** Version 6: tables. A group takes it with their first command, so it can be rolled back until then. Servers stay at version 5. */
-    SIXTH;
+    SIXTH,
+
+    /** Version 7: the keys of new tables sort UUIDs as their text. A group takes it when it records the first such table. */
+    SEVENTH;
 
     public static final int THIRD_VERSION = 3;
 
     public static final int FOURTH_VERSION = 4;
     public static final int FIFTH_VERSION = 5;
     public static final int SIXTH_VERSION = 6;
+    public static final int SEVENTH_VERSION = 7;
 
-    public static final int LATEST_VERSION = SIXTH_VERSION;
+    public static final int LATEST_VERSION = SEVENTH_VERSION;
 
     /** The node applies no entry of a version above {@link #LATEST_VERSION}. */
     public static Rules of(int version) {
@@ -58,7 +62,8 @@ public enum Rules {
             case THIRD_VERSION -> THIRD;
             case FOURTH_VERSION -> FOURTH;
             case FIFTH_VERSION -> FIFTH;
-            default -> SIXTH;
+            case SIXTH_VERSION -> SIXTH;
+            default -> SEVENTH;
         };
     }
 

@@ -228,7 +228,9 @@ public final class CoordinationState
     /** {@code RulesGate} holds back the commands of earlier versions. */
     @Override
     public int versionOf(Command command) {
-        return command.hasTables() ? Rules.SIXTH_VERSION : 1;
+        return command.hasTables()
+                ? Math.max(Rules.SIXTH_VERSION, command.getTables().getBatch().getRules())
+                : 1;
     }
 
     /** A new group then needs only a majority to begin. */

@@ -17,6 +17,8 @@ import java.util.List;
  * coordination yet. On the apply thread.
  */
 final class StateReader {
+    private static final int MAX_PERCENT_OF_HEAP = 70;
+
     private final CoordinationState state;
     private SnapshotHeader header = SnapshotHeader.getDefaultInstance();
     private int sessions;
@@ -52,9 +54,19 @@ final class StateReader {
             Lifetime lifetime = row.hasLifetime() ? Lifetime.of(row.getLifetime()) : null;
             state.rows().keys().restore(row.getKey(), new Versioned(row.getValue(), row.getRevision(), lifetime));
         }
+        requireHeapFor(state.rows().keys().bytes(), Runtime.getRuntime().maxMemory());
         sessions += part.getSessionsCount();
         holdings += part.getHoldingsCount();
         entries += part.getEntriesCount();
+    }
+
+    /** Says why, a moment before the heap would be full. */
+    static void requireHeapFor(long rowBytes, long heapBytes) {
+        if (rowBytes > heapBytes / 100 * MAX_PERCENT_OF_HEAP) {
+            throw new IllegalStateException(
+                    "the tables take more than " + (rowBytes >> 20) + " MB, which this member's heap of "
+                            + (heapBytes >> 20) + " MB cannot hold: give it the -Xmx of the other members");
+        }
     }
 
     /** All buffers were there. */

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.reactorraft.RaftException;
 import io.reactorraft.coordination.internal.state.RowSnapshot;
+import io.reactorraft.coordination.internal.state.RowTable;
 import io.reactorraft.coordination.internal.store.SortedTree;
 import io.reactorraft.coordination.internal.store.StoreView;
 import io.reactorraft.coordination.internal.store.Transactions;
@@ -12,13 +13,18 @@ import io.reactorraft.coordination.internal.store.Versioned;
 import io.reactorraft.coordination.proto.RowRead;
 import io.reactorraft.coordination.proto.RowWrite;
 import io.reactorraft.coordination.proto.TableTransaction;
+import io.reactorraft.coordination.proto.TurnRequest;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -38,14 +44,53 @@ final class Attempt implements RowSource {
     private final Batch batch;
     private final NavigableMap<byte[], RowWrite> writes = new TreeMap<>(Arrays::compareUnsigned);
     private final NavigableMap<byte[], Optional<ByteString>> seen = new TreeMap<>(Arrays::compareUnsigned);
+    private final SpanSet listedSpans = new SpanSet();
     private final List<RowWrite> appended = new ArrayList<>();
     private final TableTransaction.Builder transaction = TableTransaction.newBuilder();
     private final BitSet after = new BitSet();
+
+    /** The rows with all writes so far. Only ranges need it, so it is made for the first range. */
+    private volatile @Nullable SortedTree tree;
+
+    private @Nullable Deque<Runnable> undo;
+    private boolean recordsShape;
+    private int keysRead;
+    private int keysWritten;
     private int bytes;
     private int listed;
 
     Attempt(Batch batch) {
         this.batch = batch;
+    }
+
+    /** Lets go of the rows, because the function may never return. Any thread. */
+    void abandon() {
+        batch.release();
+        tree = null;
+    }
+
+    /** Returns the rows below this attempt, without its limits. */
+    RowSource committed() {
+        return new Unnoted() {
+            @Override
+            public RowSnapshot snapshot() {
+                return batch.snapshot();
+            }
+
+            @Override
+            public Instant now() {
+                return batch.now();
+            }
+        };
+    }
+
+    /** Returns the rows with the earlier writes of the batch, for a choice that may be wrong. */
+    SortedTree unnotedRows() {
+        return batch.treeWithPending();
+    }
+
+    long quotaBytes() {
+        return batch.quotaBytes();
     }
 
     @Override
@@ -97,7 +142,13 @@ final class Attempt implements RowSource {
             byte[] last = rows.getLast().key().toByteArray();
             read = descending ? span.from(last) : span.until(Span.next(last));
         }
-        add(readOf(read).setRevision(read.in(snapshot().tree()).highestRevision()));
+        // A loop that takes and removes the first row would otherwise have every member visit all removed rows, for
+        // each of them.
+        Span unread = listedSpans.trim(read);
+        if (!unread.isEmpty()) {
+            add(readOf(unread).setRevision(unread.in(snapshot().tree()).highestRevision()));
+            listedSpans.add(read);
+        }
         return rows;
     }
 
@@ -108,11 +159,15 @@ final class Attempt implements RowSource {
     }
 
     private TreeRange withWrites(Span span) {
-        SortedTree tree = batch.treeWithPending();
-        for (RowWrite own : span.in(writes).values()) {
-            tree = Batch.with(tree, own);
+        SortedTree current = tree;
+        if (current == null) {
+            current = batch.treeWithPending();
+            for (RowWrite own : writes.values()) {
+                current = Batch.with(current, own);
+            }
+            tree = current;
         }
-        return span.in(tree);
+        return span.in(current);
     }
 
     /** The condition is on the committed rows. What the batch has written in the range counts by its writers. */
@@ -124,12 +179,34 @@ final class Attempt implements RowSource {
                 .setCount(span.in(snapshot().tree()).count());
     }
 
+    /** Shapes count against no limit, so that a table's first transaction may be as large as any other. */
     private void add(RowRead.Builder read) {
-        if (transaction.getReadsCount() == MAX_KEYS) {
-            throw tooLarge("reads more than " + MAX_KEYS + " keys");
+        if (!Keyspace.SHAPES.has(read.getKey())) {
+            if (keysRead == MAX_KEYS) {
+                throw tooLarge("reads more than " + MAX_KEYS + " keys");
+            }
+            grow(FRAME_BYTES + read.getKey().size() + read.getUntil().size());
+            keysRead++;
         }
-        grow(FRAME_BYTES + read.getKey().size() + read.getUntil().size());
         transaction.addReads(read);
+    }
+
+    /** Makes several puts and removals, or none of them if one exceeds a limit. The function may catch that exception, and commit. */
+    void atomically(Runnable change) {
+        if (undo != null) {
+            change.run();
+            return;
+        }
+        Deque<Runnable> steps = new ArrayDeque<>();
+        undo = steps;
+        try {
+            change.run();
+        } catch (RuntimeException refused) {
+            steps.reversed().forEach(Runnable::run);
+            throw refused;
+        } finally {
+            undo = null;
+        }
     }
 
     void put(byte[] key, ByteString value) {
@@ -156,8 +233,27 @@ final class Attempt implements RowSource {
     private void write(byte[] key, RowWrite.Builder builder) {
         get(key);
         RowWrite write = builder.setKey(wrap(key)).build();
-        requireRoom(write, writes.get(key));
+        RowWrite replaced = writes.get(key);
+        SortedTree before = tree;
+        if (Keyspace.SHAPES.has(write.getKey())) {
+            recordsShape = true;
+        } else {
+            takeRoom(write, replaced);
+            if (undo != null) {
+                undo.add(() -> revert(key, write, replaced, before));
+            }
+        }
         writes.put(key, write);
+        if (before != null) {
+            tree = Batch.with(before, write);
+        }
+    }
+
+    private void revert(byte[] key, RowWrite write, @Nullable RowWrite replaced, @Nullable SortedTree before) {
+        bytes -= sizeOf(write) - sizeOf(replaced);
+        keysWritten -= replaced == null ? 1 : 0;
+        writes.compute(key, (_, _) -> replaced);
+        tree = before;
     }
 
     /** Adds a row behind all rows that were appended to this prefix before. No transaction can read it before its commit. */
@@ -167,19 +263,22 @@ final class Attempt implements RowSource {
                 .setValue(value)
                 .setAppends(true)
                 .build();
-        requireRoom(write, null);
+        takeRoom(write, null);
         appended.add(write);
     }
 
-    private void requireRoom(RowWrite write, @Nullable RowWrite replaced) {
-        if (replaced == null && writes.size() + appended.size() == MAX_KEYS) {
+    private void takeRoom(RowWrite write, @Nullable RowWrite replaced) {
+        if (replaced == null && keysWritten == MAX_KEYS) {
             throw tooLarge("writes more than " + MAX_KEYS + " keys");
         }
-        grow(sizeOf(write) - (replaced == null ? 0 : sizeOf(replaced)));
+        grow(sizeOf(write) - sizeOf(replaced));
+        keysWritten += replaced == null ? 1 : 0;
     }
 
-    private static int sizeOf(RowWrite write) {
-        return FRAME_BYTES + write.getKey().size() + write.getValue().size();
+    private static int sizeOf(@Nullable RowWrite write) {
+        return write == null
+                ? 0
+                : FRAME_BYTES + write.getKey().size() + write.getValue().size();
     }
 
     private void grow(int more) {
@@ -200,6 +299,39 @@ final class Attempt implements RowSource {
     /** Lets the writes exceed the quota. */
     void ignoreQuota() {
         transaction.setIgnoresQuota(true);
+    }
+
+    /**
+     * Lets the writes exceed the quota if they fit into this reserve above it. Shapes always fit. The group cannot judge that, so the
+     * batches that are under way on other instances may exceed the reserve.
+     */
+    void useReserve(long reserveBytes) {
+        if ((reserveBytes > 0 || recordsShape) && batch.takeRoom(growth(), reserveBytes)) {
+            ignoreQuota();
+        }
+    }
+
+    private long growth() {
+        long growth = 0;
+        for (Map.Entry<byte[], RowWrite> each : writes.entrySet()) {
+            RowWrite write = each.getValue();
+            if (!Keyspace.SHAPES.has(write.getKey())) {
+                int keyBytes = write.getKey().size();
+                growth +=
+                        write.hasValue() ? Versioned.weight(keyBytes, write.getValue(), write.getTtlMillis() != 0) : 0;
+                growth -= Objects.requireNonNull(seen.get(each.getKey()))
+                        .map(old -> Versioned.weight(keyBytes, old, false))
+                        .orElse(0L);
+            }
+        }
+        for (RowWrite write : appended) {
+            growth += Versioned.weight(write.getKey().size() + RowTable.APPENDED_BYTES, write.getValue(), false);
+        }
+        return growth;
+    }
+
+    void requestTurn(TurnRequest request) {
+        transaction.setTurn(request);
     }
 
     /** The function has thrown. Its reads stay, since they must be confirmed. */

@@ -11,8 +11,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The transactions that share one log entry. Each function sees the snapshot, and the writes of the functions before it. So a hot row takes
@@ -25,29 +27,54 @@ final class Batch {
     /** A larger transaction has an entry to itself. */
     static final int MAX_BYTES = 256 << 10;
 
-    private final RowSnapshot snapshot;
+    private final long epoch;
+    private final long quotaBytes;
     private final List<Outcome<?>> outcomes = new ArrayList<>();
     private final NavigableMap<byte[], Pending> pending = new TreeMap<>(Arrays::compareUnsigned);
+    private volatile @Nullable RowSnapshot snapshot;
+    private volatile @Nullable SortedTree tree;
     private Instant now;
     private long nowNanos;
-    private SortedTree tree;
     private int outcomesInTree;
     private int bytes;
+    private long reservedBytes;
     private boolean hasWrites;
 
     /** The latest write of a key, and the place of its transaction in the batch. */
     record Pending(RowWrite write, int writer) {}
 
     /** @param nowNanos when the group's time was {@code now}, by the clock of deadlines */
-    Batch(RowSnapshot snapshot, Instant now, long nowNanos) {
+    Batch(RowSnapshot snapshot, long quotaBytes, Instant now, long nowNanos) {
         this.snapshot = snapshot;
+        this.epoch = snapshot.epoch();
+        this.quotaBytes = quotaBytes;
         this.now = now;
         this.nowNanos = nowNanos;
-        this.tree = snapshot.tree();
     }
 
     RowSnapshot snapshot() {
-        return snapshot;
+        RowSnapshot rows = snapshot;
+        if (rows == null) {
+            throw new IllegalStateException("this transaction was given up, because its function took too long");
+        }
+        return rows;
+    }
+
+    /** Lets go of the rows, which a function that never returns would keep in the heap. Any thread. */
+    void release() {
+        snapshot = null;
+        tree = null;
+    }
+
+    long quotaBytes() {
+        return quotaBytes;
+    }
+
+    /** Returns whether the rows may grow by so much, if they may take this reserve beyond the quota. */
+    boolean takeRoom(long growth, long reserveBytes) {
+        boolean fits = growth <= Math.max(0, quotaBytes - snapshot().tree().bytes() - reservedBytes + reserveBytes);
+        reservedBytes += fits ? Math.max(0, growth) : 0;
+        return fits;
     }
 
     Instant now() {
@@ -64,7 +91,7 @@ final class Batch {
     }
 
     Batch emptied() {
-        return new Batch(snapshot, now, nowNanos);
+        return new Batch(snapshot(), quotaBytes, now, nowNanos);
     }
 
     List<Outcome<?>> outcomes() {
@@ -81,12 +108,14 @@ final class Batch {
 
     /** Only ranges need this tree, so it is made on demand. */
     SortedTree treeWithPending() {
+        SortedTree current = Objects.requireNonNullElse(tree, snapshot().tree());
         for (; outcomesInTree < outcomes.size(); outcomesInTree++) {
             for (RowWrite write : outcomes.get(outcomesInTree).transaction().getWritesList()) {
-                tree = write.getAppends() ? tree : with(tree, write);
+                current = write.getAppends() ? current : with(current, write);
             }
         }
-        return tree;
+        tree = current;
+        return current;
     }
 
     static SortedTree with(SortedTree tree, RowWrite write) {
@@ -111,9 +140,9 @@ final class Batch {
         return outcomes.add(outcome);
     }
 
-    TableBatch toProposal(String proposer, long quotaBytes) {
+    TableBatch toProposal(String proposer) {
         TableBatch.Builder batch = TableBatch.newBuilder()
-                .setEpoch(snapshot.epoch())
+                .setEpoch(epoch)
                 .setQuotaBytes(quotaBytes)
                 .setProposer(proposer);
         outcomes.forEach(outcome -> batch.addTransactions(outcome.transaction()));
@@ -122,7 +151,7 @@ final class Batch {
 
     /** Judges a batch without writes, which needs no entry. Without an epoch, equal revisions prove nothing. */
     TableResult confirmIn(RowSnapshot later) {
-        boolean isSameEpoch = later.epoch() != 0 && later.epoch() == snapshot.epoch();
+        boolean isSameEpoch = later.epoch() != 0 && later.epoch() == epoch;
         TableResult.Builder result = TableResult.newBuilder();
         later.changedReads(outcomes.stream().map(Outcome::transaction).toList())
                 .forEach(changed -> result.addVerdicts(

@@ -2,14 +2,19 @@ package io.reactorraft.coordination.internal.table;
 
 import io.reactorraft.RaftException;
 import io.reactorraft.coordination.internal.replica.TableLog;
+import io.reactorraft.coordination.proto.TurnRequest;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.MonoSink;
 
-/** A function that waits for its commit, and its caller. The {@link Committer} guards the fields that change. */
+/** A function that waits for its commit, and its caller. Only the owner of the {@link Committer} changes the fields that are not private. */
 final class Call<R> {
 
+    private final long id;
     private final Function<Attempt, ? extends @Nullable R> function;
+    private final Quota.Reserve reserve;
     private final MonoSink<R> sink;
     private final long beganNanos;
     private volatile boolean isOver;
@@ -17,15 +22,31 @@ final class Call<R> {
     /** Rounds with a higher number run on rows that include all that was acknowledged before this call began. */
     long currentAfterRound = Long.MAX_VALUE;
 
-    /** Why the latest try came to nothing, for the error at the deadline. */
-    @Nullable
-    RaftException obstacle;
+    /** How often another transaction has changed what the function had read. */
+    int losses;
 
-    Call(Function<Attempt, ? extends @Nullable R> function, MonoSink<R> sink, long beganNanos) {
+    /** How long the latest of those runs took. */
+    long runNanos;
+
+    /** Set while the group has no leader, for the error at the deadline. */
+    RaftException.@Nullable NotLeader leaderless;
+
+    Call(
+            long id,
+            Function<Attempt, ? extends @Nullable R> function,
+            Quota.Reserve reserve,
+            MonoSink<R> sink,
+            long beganNanos) {
+        this.id = id;
         this.function = function;
+        this.reserve = reserve;
         this.sink = sink;
         this.beganNanos = beganNanos;
         sink.onCancel(() -> isOver = true);
+    }
+
+    long id() {
+        return id;
     }
 
     /** Whether the caller has left, or has an error already. */
@@ -33,20 +54,31 @@ final class Call<R> {
         return isOver;
     }
 
+    /** A late call begins no further run. */
     boolean isLate(long nowNanos) {
         return nowNanos - beganNanos >= TableLog.TIMEOUT.toNanos();
     }
 
-    Outcome<R> run(Batch batch) {
+    Outcome<R> run(Batch batch, Attempt attempt, LongSupplier clock) {
         batch.advanceTo(beganNanos);
-        Attempt attempt = new Attempt(batch);
+        long startNanos = clock.getAsLong();
+        R result = null;
+        Throwable thrown = null;
         try {
-            R result = function.apply(attempt);
-            return new Outcome<>(this, attempt.build(), result, null);
-        } catch (Throwable thrown) { // even an error belongs to this caller alone
+            result = function.apply(attempt);
+            attempt.useReserve(reserve.bytes(batch.quotaBytes()));
+        } catch (Throwable failure) { // even an error belongs to this caller alone
             attempt.discardWrites();
-            return new Outcome<>(this, attempt.build(), null, thrown);
+            thrown = failure;
         }
+        long endNanos = clock.getAsLong();
+        if (losses > 0) {
+            // A late call does not come again, so nobody should wait long for it.
+            int runMillis = isLate(endNanos) ? 0 : (int) TimeUnit.NANOSECONDS.toMillis(endNanos - startNanos);
+            attempt.requestTurn(
+                    TurnRequest.newBuilder().setCall(id).setRunMillis(runMillis).build());
+        }
+        return new Outcome<>(this, attempt.build(), result, thrown, endNanos - startNanos);
     }
 
     void succeed(@Nullable R result) {

@@ -2,402 +2,339 @@ package io.reactorraft.coordination.internal.table;
 
 import io.reactorraft.RaftException;
 import io.reactorraft.coordination.internal.replica.TableLog;
-import io.reactorraft.coordination.internal.state.RowUpdate;
+import io.reactorraft.coordination.internal.threads.SerialExecutor;
 import io.reactorraft.coordination.internal.threads.Workers;
 import io.reactorraft.coordination.proto.TableResult;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * Runs the functions of this process, and commits them. One round is under way at a time: it takes a snapshot, runs the waiting functions
- * on it, proposes them as one {@link Batch}, and tells their callers or queues them again. So the functions of one process do not conflict
- * with each other, and load makes batches larger instead of more.
+ * Runs functions, and commits them. One {@link Round} is under way at a time: it takes a snapshot, runs the waiting functions on it,
+ * proposes them as one {@link Batch}, and tells their callers or queues them again. So these functions do not conflict with each other, and
+ * load makes batches larger instead of more.
  *
- * <p>A round whose function is slow is set aside, and the next round begins without that function.
+ * <p>A slow function is set aside under the {@link Watchdog}, and commits alone. {@link Turns} keep it from losing for ever.
  *
- * <p><b>Threads.</b> Any. The monitor is never held while a function or a caller runs.
+ * <p><b>Threads.</b> Any thread offers work to one serial owner, which alone touches the fields that change. Neither a function nor a caller
+ * runs in the owner.
  */
 final class Committer {
 
-    static final int MAX_WAITING = 10_000;
-
-    /** After this time a round takes no further function, and a function that still runs is set aside. */
-    static final Duration SLOW = Duration.ofMillis(100);
-
-    /** Each function that is set aside keeps a thread. At this limit, no function begins until one of them has returned. */
-    static final int MAX_SET_ASIDE = 16;
-
-    private static final Logger LOG = LoggerFactory.getLogger(Committer.class);
     private static final Duration TICK = Duration.ofMillis(20);
 
-    /** A loser keeps its turn for so many round trips, within these bounds. */
-    private static final int TURN_TRIPS = 10;
-
-    private static final Duration MIN_TURN = Duration.ofMillis(50);
-    private static final Duration MAX_TURN = Duration.ofSeconds(1);
-
-    private final TableLog log;
-    private final Workers workers;
-    private final Scheduler functions;
-    private final long quotaBytes;
-    private final boolean onlyReads;
-    private final Deque<Call<?>> waiting = new ArrayDeque<>();
-    private final List<Outcome<?>> awaitingTurn = new ArrayList<>();
-    private final List<Round> setAside = new ArrayList<>();
-    private final Turns turns = new Turns();
-    private @Nullable Round current;
+    private final Executor owner = new SerialExecutor();
+    private final AtomicLong calls = new AtomicLong();
+    private final Watchdog watchdog = new Watchdog();
+    private final String proposer;
+    private final Freshness freshness;
+    private final Mono<RowSource.Committed> source;
+    private final Shared shared;
+    private final CallQueue queue;
+    private @Nullable Round running;
     private long rounds;
-    private long conflicts;
-    private long tripNanos;
+    private boolean isBusy;
     private boolean isTicking;
     private boolean pausesUntilTick;
 
-    private static final class Round {
-        private final long number;
-        private final String proposer;
-        private final List<Outcome<?>> certain = new ArrayList<>();
-        private @Nullable Batch batch;
-        private @Nullable Call<?> running;
-        private @Nullable Thread thread;
-        private boolean isStuck;
-        private long beganNanos;
-        private long runsSinceNanos;
-
-        Round(long number, String proposer) {
-            this.number = number;
-            this.proposer = proposer;
-        }
+    /** Which rounds may answer a function that writes nothing without asking the group. */
+    enum Freshness {
+        /** Those after a verdict on the function, because the source is only as new as the latest verdict. */
+        AFTER_VERDICT,
+        /** Those that begin after the call, because the source is linearizable. */
+        AFTER_CALL,
+        /** All, because the caller takes old rows. */
+        ANY
     }
 
-    /** @param onlyReads each round begins with a linearizable read, so that its functions need no confirmation */
-    Committer(TableLog log, Workers workers, Scheduler functions, long quotaBytes, boolean onlyReads) {
-        this.log = log;
-        this.workers = workers;
-        this.functions = functions;
-        this.quotaBytes = quotaBytes;
-        this.onlyReads = onlyReads;
+    /** What the committers of one process share. */
+    record Shared(TableLog log, Workers workers, Scheduler functions, Turns turns, Quota quota, AtomicLong conflicts) {}
+
+    /** @param proposer differs among all committers of the group */
+    Committer(String proposer, Mono<RowSource.Committed> source, Freshness freshness, Shared shared) {
+        this.proposer = proposer;
+        this.source = source;
+        this.freshness = freshness;
+        this.shared = shared;
+        this.queue = new CallQueue(proposer, shared.turns);
     }
 
-    <R> Mono<R> submit(Function<Attempt, ? extends @Nullable R> function) {
+    <R> Mono<R> submit(Function<Attempt, ? extends @Nullable R> function, Quota.Reserve reserve) {
         return Mono.create(sink -> {
-            Call<R> call = new Call<>(function, sink, now());
-            String refusal = enqueue(call);
-            if (refusal == null) {
+            Call<R> call = new Call<>(calls.incrementAndGet(), function, reserve, sink, now());
+            post(() -> enqueue(call));
+        });
+    }
+
+    void turnHasEnded() {
+        post(() -> queue.release(now()));
+    }
+
+    /** Whatever has happened, a round may now be due. */
+    private void post(Runnable event) {
+        owner.execute(() -> {
+            event.run();
+            if (!isBusy && !queue.ready().isEmpty() && !pausesUntilTick && watchdog.freeThreads() > 0) {
                 beginRound();
-            } else {
-                call.fail(overloaded(refusal));
+            }
+            if (!isTicking && (isBusy || !queue.isEmpty() || watchdog.isWatching())) {
+                shared.workers.signals().schedule(() -> post(this::tick), TICK.toMillis(), TimeUnit.MILLISECONDS);
+                isTicking = true;
             }
         });
     }
 
-    /** Returns why the call is refused, or null. */
-    private synchronized @Nullable String enqueue(Call<?> call) {
-        if (waiting.size() + awaitingTurn.size() >= MAX_WAITING) {
-            return MAX_WAITING + " transactions wait in this process";
+    private void enqueue(Call<?> call) {
+        call.currentAfterRound = switch (freshness) {
+            case AFTER_VERDICT -> Long.MAX_VALUE;
+            case AFTER_CALL -> rounds;
+            case ANY -> 0;
+        };
+        if (watchdog.isHopeless()) {
+            fail(
+                    call,
+                    overloaded(Watchdog.MAX_SET_ASIDE
+                            + " functions of transactions have not returned in this process: see its log"));
+        } else if (!queue.offer(call)) {
+            fail(call, overloaded(CallQueue.MAX_WAITING + " transactions wait in this process"));
         }
-        if (setAside.size() == MAX_SET_ASIDE && setAside.stream().allMatch(round -> round.isStuck)) {
-            return MAX_SET_ASIDE + " functions of transactions have not returned in this process: see its log";
-        }
-        if (onlyReads) {
-            call.currentAfterRound = rounds;
-        }
-        waiting.add(call);
-        return null;
-    }
-
-    synchronized long conflicts() {
-        return conflicts;
-    }
-
-    /** On the apply thread, for the batches of all instances. */
-    void applied(RowUpdate update) {
-        boolean hasTurn;
-        synchronized (this) {
-            long now = now();
-            turns.expire(now);
-            long turnNanos = Math.clamp(TURN_TRIPS * tripNanos, MIN_TURN.toNanos(), MAX_TURN.toNanos());
-            hasTurn = turns.applied(update, now + turnNanos) && releaseTurns() && current == null;
-        }
-        if (hasTurn) {
-            workers.signals().schedule(this::beginRound);
-        }
-    }
-
-    private boolean releaseTurns() {
-        String proposer = log.group().id();
-        return awaitingTurn
-                .reversed()
-                .removeIf(outcome ->
-                        !turns.mustWait(proposer, outcome.transaction()) && waiting.offerFirst(outcome.call()));
     }
 
     private void beginRound() {
-        Round round;
-        boolean needsTick;
-        synchronized (this) {
-            if (current != null || waiting.isEmpty() || pausesUntilTick || setAside.size() == MAX_SET_ASIDE) {
-                return;
-            }
-            round = new Round(++rounds, log.group().id());
-            current = round;
-            needsTick = !isTicking;
-            isTicking = true;
-        }
-        if (needsTick) {
-            scheduleTick();
-        }
-        Mono<TableResult> work = (onlyReads ? log.linearizable() : log.local())
-                .zipWhen(rows -> log.group().time(), (rows, time) -> new Batch(rows, time, now()))
-                .doOnError(this::failWaiting)
-                .onErrorComplete()
-                .publishOn(functions)
-                .flatMap(batch -> commit(round, runFunctions(round, batch)));
-        finish(round, work);
+        long number = ++rounds;
+        isBusy = true;
+        source.map(rows -> new Batch(rows.snapshot(), shared.quota.bytes(rows.snapshot()), rows.now(), now()))
+                .single()
+                .subscribe(batch -> post(() -> runFunctions(number, batch)), error -> post(() -> hasNoRows(error)));
     }
 
-    private void finish(Round round, Mono<TableResult> work) {
-        work.doFinally(signal -> endRound(round))
-                .subscribe(nothing -> {}, bug -> LOG.error("A round of transactions has failed", bug));
-    }
-
-    @SuppressWarnings("ReferenceEquality")
-    private void endRound(Round round) {
-        synchronized (this) {
-            current = current == round ? null : current;
-            setAside.remove(round);
-        }
-        beginRound();
-    }
-
-    /** There are no rows to run on. Only a missing leader is worth the wait. */
-    private void failWaiting(Throwable error) {
-        List<Call<?>> failed = new ArrayList<>();
-        synchronized (this) {
-            if (error instanceof RaftException.NotLeader leaderless) {
-                waiting.forEach(call -> call.obstacle = leaderless);
-                pausesUntilTick = true;
-            } else {
-                failed.addAll(waiting);
-                waiting.clear();
-            }
-        }
-        failed.forEach(call -> call.fail(error));
-    }
-
-    /** Returns what is left to commit. */
-    private Batch runFunctions(Round round, Batch batch) {
-        synchronized (this) {
-            round.batch = batch;
-            round.thread = Thread.currentThread();
-            round.beganNanos = now();
-        }
-        Call<?> call = take(round);
-        while (call != null) {
-            call = place(round, call.run(batch)) ? take(round) : null;
-        }
-        synchronized (this) {
-            tellCertain(round);
-            return Objects.requireNonNull(round.batch);
-        }
-    }
-
-    private synchronized @Nullable Call<?> take(Round round) {
-        while (!waiting.isEmpty() && waiting.getFirst().isOver()) {
-            waiting.removeFirst();
-        }
-        long now = now();
-        if (waiting.isEmpty()
-                || now - round.beganNanos >= SLOW.toNanos()
-                || (onlyReads && waiting.getFirst().currentAfterRound >= round.number)) {
-            return null;
-        }
-        round.running = waiting.removeFirst();
-        round.runsSinceNanos = now;
-        return round.running;
-    }
-
-    /** Decides what becomes of a function that has returned. Returns whether the round may take another. */
-    private synchronized boolean place(Round round, Outcome<?> outcome) {
-        round.running = null;
-        Thread.interrupted(); // it was meant for that function alone
-        Call<?> call = outcome.call();
-        boolean isSetAside = setAside.contains(round);
-        if (call.isOver() || round.isStuck) {
-            return !isSetAside;
-        }
-        if (isSetAside && outcome.sawPendingWrites()) {
-            waiting.addFirst(call); // its batch has left without it
-        } else if (!outcome.writes() && !outcome.sawPendingWrites() && call.currentAfterRound < round.number) {
-            round.certain.add(outcome);
-        } else if (turns.mustWait(round.proposer, outcome.transaction())) {
-            awaitingTurn.add(outcome);
-        } else if (!Objects.requireNonNull(round.batch).add(outcome)) {
-            waiting.addFirst(call);
-            return false;
-        }
-        return !isSetAside;
-    }
-
-    /** Callers do not run on the thread of the functions, where they would delay the round. */
-    private void tellCertain(Round round) {
-        if (!round.certain.isEmpty()) {
-            List<Outcome<?>> certain = List.copyOf(round.certain);
-            round.certain.clear();
-            workers.signals().schedule(() -> certain.forEach(Outcome::tellCaller));
-        }
-    }
-
-    private Mono<TableResult> commit(Round round, Batch batch) {
-        if (batch.outcomes().isEmpty()) {
-            return Mono.empty();
-        }
-        long sentNanos = now();
-        return Mono.defer(() -> batch.hasWrites()
-                        ? log.commit(batch.toProposal(round.proposer, quotaBytes))
-                        : log.confirmation().map(batch::confirmIn))
-                .doOnError(error -> failed(batch, error))
-                .onErrorComplete()
-                .doOnNext(result -> judged(batch, result, now() - sentNanos));
-    }
-
-    private void judged(Batch batch, TableResult result, long tookNanos) {
-        List<Call<?>> again = new ArrayList<>();
-        for (int i = 0; i < result.getVerdictsCount(); i++) {
-            Outcome<?> outcome = batch.outcomes().get(i);
-            switch (result.getVerdicts(i)) {
-                case COMMITTED -> outcome.tellCaller();
-                case CONFLICT -> again.add(outcome.call());
-                default ->
-                    outcome.call()
-                            .fail(new RaftException.Rejected("the tables are full: their quota is " + quotaBytes
-                                    + " bytes, for all rows, idempotency keys, timers and events"));
-            }
-        }
-        synchronized (this) {
-            tripNanos = tookNanos;
-            conflicts += again.size();
-            for (Call<?> call : again) {
-                call.currentAfterRound = Math.min(call.currentAfterRound, rounds);
-                call.obstacle = null;
-            }
-        }
-        requeue(again);
-    }
-
-    /** A transaction without writes has no effect, whatever became of the writes beside it. */
-    private void failed(Batch batch, Throwable error) {
-        List<Call<?>> again = new ArrayList<>();
-        for (Outcome<?> outcome : batch.outcomes()) {
-            if (error instanceof RaftException.NotLeader || (batch.hasWrites() && !outcome.writes())) {
-                again.add(outcome.call());
-            } else {
-                outcome.call().fail(error);
-            }
-        }
+    /** Only a missing leader is worth the wait. */
+    private void hasNoRows(Throwable error) {
+        isBusy = false;
         if (error instanceof RaftException.NotLeader leaderless) {
-            synchronized (this) {
-                again.forEach(call -> call.obstacle = leaderless);
-                waiting.forEach(call -> call.obstacle = leaderless);
-                pausesUntilTick = true;
-            }
+            awaitLeader(leaderless);
+        } else {
+            queue.ready().forEach(call -> fail(call, error));
+            queue.ready().clear();
         }
-        requeue(again);
     }
 
-    private void requeue(List<Call<?>> calls) {
-        List<Call<?>> late = new ArrayList<>();
-        synchronized (this) {
-            long now = now();
-            calls.reversed().forEach(call -> {
-                if (call.isLate(now)) {
-                    late.add(call);
-                } else {
-                    waiting.addFirst(call);
+    private void awaitLeader(RaftException.NotLeader leaderless) {
+        queue.ready().forEach(call -> call.leaderless = leaderless);
+        pausesUntilTick = true;
+    }
+
+    private void runFunctions(long number, Batch batch) {
+        Round round = newRound(number, batch);
+        Deque<Call<?>> ready = queue.ready();
+        while (!ready.isEmpty()
+                && round.notRun().size() < Batch.MAX_TRANSACTIONS
+                && (freshness != Freshness.AFTER_CALL || ready.getFirst().currentAfterRound < number)) {
+            Call<?> call = ready.removeFirst();
+            call.leaderless = null;
+            // The round itself may need the last thread.
+            if (Watchdog.isSlow(call.runNanos) && watchdog.freeThreads() > 1) {
+                runAside(number, new Run(call, batch.emptied(), now()));
+            } else {
+                round.notRun().add(call);
+            }
+        }
+        running = round;
+        shared.functions.schedule(() -> {
+            Round.Straggler straggler = round.run();
+            post(straggler == null ? () -> endRound(round) : () -> hasReturned(number, straggler));
+        });
+    }
+
+    private Round newRound(long number, Batch batch) {
+        return new Round(number, proposer, batch, shared.turns, shared.workers.nanoTime());
+    }
+
+    /** A function that was slow before holds up no round. */
+    private void runAside(long number, Run run) {
+        watchdog.watch(run);
+        shared.functions.schedule(() -> {
+            Round.Straggler straggler = new Round.Straggler(run, run.execute(shared.workers.nanoTime()));
+            post(() -> hasReturned(number, straggler));
+        });
+    }
+
+    private void hasReturned(long number, Round.Straggler straggler) {
+        Run run = straggler.run();
+        watchdog.forget(run);
+        if (run.isGivenUp() || run.call().isOver()) {
+            return;
+        }
+        if (straggler.outcome().sawPendingWrites()) {
+            lost(List.of(straggler.outcome())); // its batch has left without it
+        } else {
+            Round alone = newRound(number, run.batch().emptied());
+            alone.place(straggler.outcome(), now());
+            send(alone, () -> {});
+        }
+    }
+
+    private void endRound(Round round) {
+        running = null;
+        send(round, () -> isBusy = false);
+    }
+
+    /** @param whenJudged runs in the owner, once the callers have heard and had their chance to call again */
+    private void send(Round round, Runnable whenJudged) {
+        long now = now();
+        if (!round.certain().isEmpty()) {
+            shared.workers.signals().schedule(() -> round.certain().forEach(Outcome::tellCaller));
+        }
+        round.notRun().reversed().forEach(queue.ready()::addFirst);
+        round.heldBack().forEach(outcome -> queue.holdBack(outcome, now));
+        if (!round.heldBack().isEmpty()) {
+            queue.release(now); // the turn may have ended while the functions ran
+        }
+        Batch batch = round.batch();
+        if (batch.outcomes().isEmpty() || wouldBeatSlowTransaction(batch, now)) {
+            requeue(batch.outcomes());
+            whenJudged.run();
+            return;
+        }
+        TableLog log = shared.log;
+        Mono.defer(() -> batch.hasWrites()
+                        ? log.commit(batch.toProposal(proposer))
+                        : log.confirmation().map(batch::confirmIn))
+                .single()
+                .subscribe(result -> judged(batch, result, now, whenJudged), error -> failed(batch, error, whenJudged));
+    }
+
+    /** A slow transaction may have got its turn while these functions ran. They cost less to repeat. */
+    private boolean wouldBeatSlowTransaction(Batch batch, long now) {
+        return shared.turns.hasSlowClaim()
+                && batch.outcomes().stream()
+                        .map(outcome -> shared.turns.blockerOf(proposer, outcome, now))
+                        .anyMatch(blocker -> blocker != null && blocker.isSlow());
+    }
+
+    /** Outside the owner, since it runs the callers. */
+    private void judged(Batch batch, TableResult result, long sentNanos, Runnable whenJudged) {
+        shared.turns.noteRoundTrip(now() - sentNanos);
+        List<Outcome<?>> losers = new ArrayList<>();
+        try {
+            for (int i = 0; i < result.getVerdictsCount(); i++) {
+                Outcome<?> outcome = batch.outcomes().get(i);
+                switch (result.getVerdicts(i)) {
+                    case COMMITTED -> outcome.tellCaller();
+                    case CONFLICT -> losers.add(outcome);
+                    default -> outcome.call().fail(shared.quota.refusal(batch.quotaBytes()));
                 }
+            }
+        } finally {
+            post(() -> {
+                losers.forEach(each -> each.call().currentAfterRound = Math.min(each.call().currentAfterRound, rounds));
+                lost(losers);
+                whenJudged.run();
             });
         }
-        late.forEach(Committer::failLate);
     }
 
-    private static void failLate(Call<?> call) {
-        call.fail(Objects.requireNonNullElseGet(
-                call.obstacle,
-                () -> overloaded("the transaction was not committed within " + TableLog.TIMEOUT.toSeconds()
-                        + " s, because of conflicts, slow functions or a slow group")));
+    private void lost(List<Outcome<?>> losers) {
+        shared.conflicts.addAndGet(losers.size());
+        List<Outcome<?>> atOnce = new ArrayList<>();
+        for (Outcome<?> outcome : losers) {
+            Call<?> call = outcome.call();
+            call.losses++;
+            call.runNanos = outcome.runNanos();
+            if (outcome.transaction().hasTurn() && outcome.writes() && Watchdog.isSlow(call.runNanos)) {
+                queue.holdBack(outcome, now() + shared.turns.settlingNanos(call.runNanos));
+            } else {
+                atOnce.add(outcome);
+            }
+        }
+        requeue(atOnce);
     }
 
-    private void scheduleTick() {
-        workers.signals().schedule(this::tick, TICK.toMillis(), TimeUnit.MILLISECONDS);
+    /** Outside the owner. A transaction without writes has no effect, whatever became of the writes beside it. */
+    private void failed(Batch batch, Throwable error, Runnable whenJudged) {
+        List<Outcome<?>> again = new ArrayList<>();
+        try {
+            for (Outcome<?> outcome : batch.outcomes()) {
+                if (error instanceof RaftException.NotLeader || (batch.hasWrites() && !outcome.writes())) {
+                    again.add(outcome);
+                } else {
+                    outcome.call().fail(error);
+                }
+            }
+        } finally {
+            post(() -> {
+                if (error instanceof RaftException.NotLeader leaderless) {
+                    again.forEach(outcome -> outcome.call().leaderless = leaderless);
+                    awaitLeader(leaderless);
+                }
+                requeue(again);
+                whenJudged.run();
+            });
+        }
+    }
+
+    private void requeue(List<Outcome<?>> outcomes) {
+        long now = now();
+        for (Outcome<?> outcome : outcomes.reversed()) {
+            if (outcome.call().isLate(now)) {
+                failLate(outcome.call(), false);
+            } else {
+                queue.ready().addFirst(outcome.call());
+            }
+        }
     }
 
     /** One timer serves all deadlines, and runs only while there are calls. */
     private void tick() {
-        List<Runnable> unlocked = new ArrayList<>();
-        boolean continues;
-        synchronized (this) {
-            long now = now();
-            pausesUntilTick = false;
-            turns.expire(now);
-            releaseTurns();
-            awaitingTurn.removeIf(outcome -> outcome.call().isLate(now) && waiting.add(outcome.call()));
-            waiting.removeIf(call -> call.isOver() || (call.isLate(now) && unlocked.add(() -> failLate(call))));
-            setAsideIfSlow(now, unlocked);
-            setAside.forEach(round -> interruptIfLate(round, now, unlocked));
-            continues = current != null || !waiting.isEmpty() || !awaitingTurn.isEmpty() || !setAside.isEmpty();
-            isTicking = continues;
+        long now = now();
+        isTicking = false;
+        pausesUntilTick = false;
+        queue.expire(now, this::failLate);
+        queue.release(now);
+        Round round = running;
+        Run slow = round == null ? null : round.setAsideIfSlow(now);
+        if (round != null && slow != null) {
+            watchdog.watch(slow);
+            endRound(round);
         }
-        if (continues) {
-            scheduleTick();
-        }
-        beginRound();
-        unlocked.forEach(Runnable::run);
+        watchdog.giveUpStuck(proposer, now, this::fail);
     }
 
-    /** The functions that ran before the slow one are committed without it, as a round of their own. */
-    private void setAsideIfSlow(long now, List<Runnable> unlocked) {
-        Round round = current;
-        if (round != null && round.running != null && now - round.runsSinceNanos >= SLOW.toNanos()) {
-            Batch batch = Objects.requireNonNull(round.batch);
-
-            round.batch = batch.emptied();
-            tellCertain(round);
-            setAside.add(round);
-            Round rest = new Round(round.number, round.proposer);
-            current = rest;
-            unlocked.add(() -> finish(rest, commit(rest, batch)));
+    private void failLate(Call<?> call, boolean isBlocked) {
+        String why;
+        if (isBlocked) {
+            why = "it was the turn of other transactions on the rows that it writes";
+        } else if (watchdog.freeThreads() <= 0) {
+            why = Watchdog.MAX_SET_ASIDE + " slow functions of other transactions took all threads";
+        } else if (call.losses > 0) {
+            why = "other transactions changed what it had read, " + call.losses + " times. Its latest run took "
+                    + TimeUnit.NANOSECONDS.toMillis(call.runNanos) + " ms";
+        } else {
+            why = "the group, or the transactions ahead of it, were slow";
         }
+        fail(
+                call,
+                Objects.requireNonNullElse(
+                        call.leaderless,
+                        overloaded("the transaction was not committed within " + TableLog.TIMEOUT.toSeconds()
+                                + " s, because " + why)));
     }
 
-    private void interruptIfLate(Round round, long now, List<Runnable> unlocked) {
-        Call<?> call = round.running;
-        if (call != null && !round.isStuck && call.isLate(now)) {
-            Thread thread = Objects.requireNonNull(round.thread);
-            IllegalStateException stuck = new IllegalStateException(
-                    "The function of a transaction has not returned in"
-                            + " time, and is interrupted. Nothing was written. Unless the process was paused, the function blocks or loops");
-            stuck.setStackTrace(thread.getStackTrace());
-            round.isStuck = true;
-            thread.interrupt();
-            unlocked.add(() -> {
-                LOG.warn("{} gives up a transaction", round.proposer, stuck);
-                call.fail(stuck);
-            });
-        }
+    private void fail(Call<?> call, Throwable error) {
+        shared.workers.signals().schedule(() -> call.fail(error));
     }
 
     private long now() {
-        return workers.nanoTime().getAsLong();
+        return shared.workers.nanoTime().getAsLong();
     }
 
     private static RaftException overloaded(String why) {

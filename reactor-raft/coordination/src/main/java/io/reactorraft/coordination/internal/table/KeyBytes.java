@@ -60,13 +60,18 @@ final class KeyBytes {
             case STRING -> of((String) value);
             case INTEGER -> of(((Number) value).longValue());
             case BOOLEAN -> of((Boolean) value ? 1 : 0);
-            case UUID ->
-                concat(of(((UUID) value).getMostSignificantBits()), of(((UUID) value).getLeastSignificantBits()));
+            case UUID -> of((UUID) value, Long.MIN_VALUE);
+            case SIGNED_UUID -> of((UUID) value, 0);
             case INSTANT -> of((Instant) value);
             case DATE -> of(((LocalDate) value).toEpochDay());
             case ENUM -> of(ordinal(column, value instanceof Enum<?> constant ? constant.name() : (String) value));
             case UNRECOGNIZED -> throw unknown();
         };
+    }
+
+    /** @param flipped the highest bit, if the halves sort as unsigned numbers */
+    private static byte[] of(UUID id, long flipped) {
+        return concat(of(id.getMostSignificantBits() ^ flipped), of(id.getLeastSignificantBits() ^ flipped));
     }
 
     private static byte[] of(Instant time) {
@@ -87,12 +92,18 @@ final class KeyBytes {
             case STRING -> readText(bytes);
             case INTEGER -> readNumber(bytes);
             case BOOLEAN -> readNumber(bytes) != 0;
-            case UUID -> new UUID(readNumber(bytes), readNumber(bytes));
+            case UUID -> new UUID(bytes.getLong(), bytes.getLong());
+            case SIGNED_UUID -> new UUID(readNumber(bytes), readNumber(bytes));
             case INSTANT -> Instant.ofEpochSecond(readNumber(bytes), readNumber(bytes));
             case DATE -> LocalDate.ofEpochDay(readNumber(bytes));
             case ENUM -> constant(column, (int) readNumber(bytes));
             case UNRECOGNIZED -> throw unknown();
         };
+    }
+
+    /** Returns the text of each component, as {@link #parse} reads it. */
+    static List<String> texts(List<KeyColumn> columns, ByteBuffer key) {
+        return columns.stream().map(column -> read(column, key).toString()).toList();
     }
 
     private static String constant(KeyColumn column, int ordinal) {
@@ -111,7 +122,7 @@ final class KeyBytes {
                         case STRING, ENUM -> text;
                         case INTEGER -> Long.parseLong(text);
                         case BOOLEAN -> parseBoolean(text);
-                        case UUID -> UUID.fromString(text);
+                        case UUID, SIGNED_UUID -> parseUuid(text);
                         case INSTANT -> Instant.parse(text);
                         case DATE -> LocalDate.parse(text);
                         case UNRECOGNIZED -> throw unknown();
@@ -121,6 +132,15 @@ final class KeyBytes {
                     "'" + text + "' does not fit the component " + KeyLayout.describe(List.of(column)) + " of the key",
                     unfit);
         }
+    }
+
+    /** {@link UUID#fromString} would fill up an id that has lost a digit. */
+    private static UUID parseUuid(String text) {
+        UUID id = UUID.fromString(text);
+        if (!id.toString().equalsIgnoreCase(text)) {
+            throw new IllegalArgumentException("a digit is missing");
+        }
+        return id;
     }
 
     private static boolean parseBoolean(String text) {

@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -28,11 +29,11 @@ final class KeyLayout<K> {
             Integer.class, KeyColumn.Type.INTEGER,
             Long.class, KeyColumn.Type.INTEGER,
             Boolean.class, KeyColumn.Type.BOOLEAN,
-            UUID.class, KeyColumn.Type.UUID,
             Instant.class, KeyColumn.Type.INSTANT,
             LocalDate.class, KeyColumn.Type.DATE);
 
     private final List<KeyColumn> columns = new ArrayList<>();
+    private final KeyColumn.Type uuids;
     private final Part root;
 
     private sealed interface Part {
@@ -45,7 +46,8 @@ final class KeyLayout<K> {
             implements Part {}
 
     /** @throws IllegalArgumentException if the class cannot be a key */
-    KeyLayout(Class<K> type) {
+    KeyLayout(Class<K> type, KeyColumn.Type uuids) {
+        this.uuids = uuids;
         this.root = partOf(type, "key", List.of());
     }
 
@@ -54,10 +56,11 @@ final class KeyLayout<K> {
         if (type.isRecord() && type.getRecordComponents().length > 0 && !outer.contains(type)) {
             return compoundOf(type, outer.isEmpty() ? "" : name + ".", outer);
         }
-        KeyColumn.Type kind = type.isEnum() ? KeyColumn.Type.ENUM : TYPES.get(type);
+        KeyColumn.Type kind = type.isEnum() ? KeyColumn.Type.ENUM : type == UUID.class ? uuids : TYPES.get(type);
         if (kind == null) {
             throw new IllegalArgumentException("a key cannot be or contain " + type.getName()
-                    + ": use a String, Integer, Long, Boolean, UUID, Instant, LocalDate or enum, or a record of these");
+                    + ": use a String, Integer, Long, Boolean, UUID, Instant, LocalDate or enum, or a record of these."
+                    + " A Kotlin data class is a record with @JvmRecord");
         }
         KeyColumn.Builder column =
                 KeyColumn.newBuilder().setName(name).setType(kind).setIsInt(type == Integer.class);
@@ -143,24 +146,44 @@ final class KeyLayout<K> {
         }
     }
 
+    /** Returns the key that the class makes of these bytes. Its constructor may change the components, so that it has other bytes. */
     @SuppressWarnings("unchecked") // the root is of that class
     K read(ByteBuffer bytes) {
-        return (K) read(root, bytes);
+        return (K) read(root, bytes, false);
     }
 
-    private static Object read(Part part, ByteBuffer bytes) {
+    /** Like {@link #read}, but fails unless the key leads back to these bytes. */
+    @SuppressWarnings("unchecked")
+    K readExactly(ByteBuffer bytes) {
+        return (K) read(root, bytes, true);
+    }
+
+    private static Object read(Part part, ByteBuffer bytes, boolean isExact) {
         try {
             return switch (part) {
                 case Leaf leaf -> typed(leaf, KeyBytes.read(leaf.column(), bytes));
-                case Compound compound ->
-                    compound.constructor()
-                            .newInstance(compound.parts().stream()
-                                    .map(each -> read(each, bytes))
-                                    .toArray());
+                case Compound compound -> construct(compound, bytes, isExact);
             };
         } catch (ReflectiveOperationException | ArithmeticException refused) {
             throw new ShapeException(part.type().getName() + " cannot hold a stored key", refused);
         }
+    }
+
+    private static Object construct(Compound compound, ByteBuffer bytes, boolean isExact)
+            throws ReflectiveOperationException {
+        Object[] components = new Object[compound.parts().size()];
+        Arrays.setAll(components, i -> read(compound.parts().get(i), bytes, isExact));
+        Object key = compound.constructor().newInstance(components);
+        for (int i = 0; isExact && i < components.length; i++) {
+            Method accessor = compound.accessors().get(i);
+            if (!components[i].equals(accessor.invoke(key))) {
+                throw new ShapeException(
+                        compound.type().getName() + " changes the component '" + accessor.getName()
+                                + "' of a stored key, so that no key would find that row",
+                        null);
+            }
+        }
+        return key;
     }
 
     private static Object typed(Leaf leaf, Object value) {
@@ -190,7 +213,10 @@ final class KeyLayout<K> {
                 .map(column -> column.getName() + " "
                         + (column.getType() == KeyColumn.Type.INTEGER && !column.getIsInt()
                                 ? "long"
-                                : column.getType().name().toLowerCase(Locale.ROOT))
+                                : column.getType()
+                                        .name()
+                                        .toLowerCase(Locale.ROOT)
+                                        .replace("signed_", ""))
                         + (column.getConstantsCount() == 0 ? "" : " " + column.getConstantsList()))
                 .collect(Collectors.joining(", ", "(", ")"));
     }

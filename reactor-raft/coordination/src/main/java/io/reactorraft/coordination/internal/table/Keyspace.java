@@ -20,10 +20,14 @@ enum Keyspace {
     TIMERS('T'),
     /** A timer's id. The value is a {@code StoredMessage}, which leads to the timer. */
     TIMER_IDS('I'),
-    /** The id of a timer whose latest attempt has failed. The value is empty. */
+    /** The id of a timer whose latest attempt has failed. The value is empty. In nearly full tables, only some have this row. */
     FAILING_TIMERS('F'),
     /** The revision and the epoch of an event's commit. The value is a {@code StoredMessage}. */
-    EVENTS('E');
+    EVENTS('E'),
+    /** The id of a member. The value is the size of its heap. */
+    HEAPS('H'),
+    /** One row with an empty name, whose value is the default quota. */
+    QUOTA('Q');
 
     private final byte first;
 
@@ -59,7 +63,7 @@ enum Keyspace {
     static List<String> namesUnder(SortedTree tree, byte[] prefix) {
         List<String> names = new ArrayList<>();
         for (Span rest = Span.under(prefix); ; ) {
-            StoreView.Entry next = rest.in(tree).ascending().findFirst().orElse(null);
+            StoreView.Entry next = rest.firstIn(tree);
             if (next == null) {
                 return names;
             }

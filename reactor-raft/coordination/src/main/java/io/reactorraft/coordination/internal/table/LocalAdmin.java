@@ -1,16 +1,15 @@
 package io.reactorraft.coordination.internal.table;
 
 import com.google.protobuf.ByteString;
+import io.reactorraft.Codec;
 import io.reactorraft.coordination.internal.state.RowSnapshot;
 import io.reactorraft.coordination.internal.store.StoreView;
-import io.reactorraft.coordination.internal.store.Versioned;
 import io.reactorraft.coordination.proto.KeyColumn;
-import io.reactorraft.coordination.proto.StoredShape;
 import io.reactorraft.coordination.table.RowCodec;
+import io.reactorraft.coordination.table.ShapeException;
 import io.reactorraft.coordination.table.TablesAdmin;
 import io.reactorraft.coordination.table.TablesStatus;
 import java.nio.ByteBuffer;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -24,7 +23,8 @@ import reactor.core.publisher.Mono;
  *
  * @param declared finds a table of this instance by its name
  */
-record LocalAdmin(TableAccess access, Function<String, @Nullable TableSchema<?, ?>> declared, long quotaBytes)
+record LocalAdmin(
+        TableAccess access, Function<String, @Nullable DeclaredTable<?, ?>> declared, UnreadableRows unreadable)
         implements TablesAdmin {
 
     /** Even with the longest keys, so many removals fit into a transaction. */
@@ -32,37 +32,52 @@ record LocalAdmin(TableAccess access, Function<String, @Nullable TableSchema<?, 
 
     @Override
     public Mono<TablesStatus> status() {
-        return access.local().map(rows -> new StatusReader(rows).read(quotaBytes, access.conflicts()));
+        return access.local()
+                .map(rows -> new StatusReader(rows).read(access.quota(), access.conflicts(), unreadable.in(rows)));
     }
 
+    /** A row of an earlier shape is written as this release would write it, since an import takes only whole rows. */
     @Override
     public Flux<StoredRow> export(String table, List<String> from) {
-        return access.linearizable().publishOn(access.workers().signals()).flatMapMany(rows -> {
-            List<KeyColumn> columns = columnsOf(rows, table);
-            byte[] prefix = Keyspace.ROWS.key(table);
-            Span span = Span.under(prefix).from(keyOf(table, columns, from, false));
-            return Flux.fromStream(span.in(rows.tree()).ascending()).map(entry -> {
-                ByteBuffer key = entry.key().substring(prefix.length).asReadOnlyByteBuffer();
-                return new StoredRow(
-                        columns.stream()
-                                .map(column -> KeyBytes.read(column, key).toString())
-                                .toList(),
-                        RowType.contentOf(entry.value().value()));
-            });
-        });
+        return RowReader.list(
+                access.budget(),
+                access.linearizable().publishOn(access.workers().signals()),
+                rows -> {
+                    List<KeyColumn> columns = columnsOf(rows, table);
+                    DeclaredTable<?, ?> own = declared.apply(table);
+                    byte[] prefix = Keyspace.ROWS.key(table);
+                    return Span.under(prefix)
+                            .from(keyOf(table, columns, from, false))
+                            .in(rows.tree())
+                            .ascending()
+                            .map(entry -> () -> {
+                                ByteString stored = entry.value().value();
+                                return new StoredRow(
+                                        KeyBytes.texts(
+                                                columns,
+                                                entry.key()
+                                                        .substring(prefix.length)
+                                                        .asReadOnlyByteBuffer()),
+                                        own == null
+                                                ? RowType.contentOf(stored)
+                                                : own.in(rows).type().upToDate(rows, stored));
+                            });
+                });
     }
 
     private List<KeyColumn> columnsOf(RowSnapshot rows, String table) {
-        TableSchema<?, ?> own = declared.apply(table);
-        return Span.under(Keyspace.SHAPES.key(Keyspace.ROWS.key(table)))
-                .in(rows.tree())
-                .ascending()
-                .map(StoreView.Entry::value)
-                .max(Comparator.comparingLong(Versioned::revision))
-                .map(latest ->
-                        Stored.parse(StoredShape.parser(), latest.value()).getKeyList())
-                .or(() -> Optional.ofNullable(own).map(TableSchema::columns))
+        DeclaredTable<?, ?> own = declared.apply(table);
+        return Optional.ofNullable(RowType.recordedKey(new RowSource.Committed(rows), Keyspace.ROWS.key(table)))
+                .or(() -> Optional.ofNullable(own).map(each -> each.usual().columns()))
                 .orElseThrow(() -> new IllegalArgumentException("there is no table '" + table + "'"));
+    }
+
+    private DeclaredTable<?, ?> requireDeclared(String table) {
+        DeclaredTable<?, ?> own = declared.apply(table);
+        if (own == null) {
+            throw new IllegalArgumentException("this instance declares no table '" + table + "'");
+        }
+        return own;
     }
 
     private static byte[] keyOf(String table, List<KeyColumn> columns, List<String> texts, boolean isWhole) {
@@ -78,12 +93,36 @@ record LocalAdmin(TableAccess access, Function<String, @Nullable TableSchema<?, 
     }
 
     @Override
+    public Mono<List<List<String>>> storedKeys(String table, List<List<String>> keys) {
+        return Mono.fromSupplier(() -> {
+            TableSchema<?, ?> schema = requireDeclared(table).usual();
+            int prefixLength = schema.all().from().length;
+            return keys.stream()
+                    .map(key -> KeyBytes.texts(
+                            schema.columns(),
+                            ByteBuffer.wrap(storedKey(schema, key)).position(prefixLength)))
+                    .toList();
+        });
+    }
+
+    private static byte[] storedKey(TableSchema<?, ?> schema, List<String> texts) {
+        try {
+            return schema.normalized(keyOf(schema.name(), schema.columns(), texts, true));
+        } catch (ShapeException refused) {
+            Throwable root = refused;
+            while (root.getCause() != null) {
+                root = root.getCause();
+            }
+            throw new IllegalArgumentException(
+                    "the key " + texts + " does not fit the table '" + schema.name() + "': " + root.getMessage(),
+                    refused);
+        }
+    }
+
+    @Override
     public Mono<Void> put(String table, List<StoredRow> rows) {
         return access.transact(attempt -> {
-            TableSchema<?, ?> schema = declared.apply(table);
-            if (schema == null) {
-                throw new IllegalArgumentException("this instance declares no table '" + table + "'");
-            }
+            TableSchema<?, ?> schema = requireDeclared(table).recordedIn(attempt.snapshot());
             rows.forEach(row -> put(attempt, schema, row));
             return null;
         });
@@ -91,27 +130,37 @@ record LocalAdmin(TableAccess access, Function<String, @Nullable TableSchema<?, 
 
     /** The application's classes check the key and the row, so that no operator stores what the application cannot read. */
     private static <V> void put(Attempt attempt, TableSchema<?, V> schema, StoredRow row) {
-        byte[] key = keyOf(schema.name(), schema.columns(), row.key(), true);
+        byte[] key = storedKey(schema, row.key());
+        Codec<V> codec = schema.type().codec();
+        ByteBuffer input = row.value().asReadOnlyBuffer();
         V value;
         try {
-            schema.decodeKey(ByteString.copyFrom(key));
             value = Objects.requireNonNull(
-                    schema.type().codec() instanceof RowCodec<V> strict
-                            ? strict.decodeInput(row.value().asReadOnlyBuffer())
-                            : schema.type().codec().decode(row.value().asReadOnlyBuffer()),
+                    codec instanceof RowCodec<V> strict ? strict.decodeInput(input) : codec.decode(input),
                     "it is null");
         } catch (RuntimeException unfit) {
             throw new IllegalArgumentException(
                     "the row " + row.key() + " does not fit the table '" + schema.name() + "': " + unfit.getMessage(),
                     unfit);
         }
+        // This is how a row is repaired. The application's own put would keep the row, for the release that can read
+        // it.
+        ByteString replaced = attempt.get(key);
+        if (replaced != null
+                && schema.type().isLater(attempt.snapshot(), replaced)
+                && !schema.canRead(attempt.snapshot(), key, replaced)) {
+            attempt.remove(key);
+        }
         schema.put(attempt, key, value);
     }
 
     @Override
     public Mono<Boolean> remove(String table, List<String> key) {
-        return access.transact(
-                attempt -> attempt.remove(keyOf(table, columnsOf(attempt.snapshot(), table), key, true)));
+        return access.transact(attempt -> {
+            attempt.count(Span.under(
+                    Keyspace.SHAPES.key(Keyspace.ROWS.key(table)))); // a replica that lags may lack the table
+            return attempt.remove(keyOf(table, columnsOf(attempt.snapshot(), table), key, true));
+        });
     }
 
     @Override

@@ -5,6 +5,8 @@ import io.reactorraft.coordination.internal.store.TreeRange;
 import io.reactorraft.coordination.table.Row;
 import io.reactorraft.coordination.table.Rows;
 import io.reactorraft.coordination.table.TableChange;
+import java.util.Arrays;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -13,51 +15,85 @@ import reactor.core.publisher.Flux;
 /** A range of a table. Immutable. */
 class LocalRows<K, V> implements Rows<K, V> {
 
-    private final TableSchema<K, V> schema;
+    private final DeclaredTable<K, V> table;
     private final TableAccess access;
-    private final Span span;
 
-    LocalRows(TableSchema<K, V> schema, TableAccess access, Span span) {
-        this.schema = schema;
-        this.access = access;
-        this.span = span;
+    /** What all keys begin with, by {@link #within}. */
+    private final byte[] prefix;
+
+    private final Span usual;
+    private final Span signed;
+
+    LocalRows(DeclaredTable<K, V> table, TableAccess access) {
+        this(
+                table,
+                access,
+                table.usual().all().from(),
+                table.usual().all(),
+                table.usual().all());
     }
 
-    final TableSchema<K, V> schema() {
-        return schema;
+    private LocalRows(DeclaredTable<K, V> table, TableAccess access, byte[] prefix, Span usual, Span signed) {
+        this.table = table;
+        this.access = access;
+        this.prefix = prefix;
+        this.usual = usual;
+        this.signed = signed;
+    }
+
+    final DeclaredTable<K, V> table() {
+        return table;
     }
 
     final TableAccess access() {
         return access;
     }
 
-    final Span span() {
-        return span;
+    final Span span(TableSchema<K, V> schema) {
+        return schema.equals(table.usual()) ? usual : signed;
     }
 
-    private Span under(Object[] components) {
-        return Span.under(schema.prefixOf(components));
+    /** @param cut gets the range so far, and the keys that begin with the components */
+    private LocalRows<K, V> narrow(Object[] components, boolean isPrefix, BiFunction<Span, Span, Span> cut) {
+        byte[] bound = table.usual().prefixOf(components);
+        int same = Arrays.mismatch(prefix, bound);
+        if (same >= 0 && same < Math.min(prefix.length, bound.length)) {
+            throw new IllegalArgumentException("the bound lies outside this range of the table '"
+                    + table.usual().name()
+                    + "': a bound begins with the first component of the key "
+                    + KeyLayout.describe(table.usual().columns())
+                    + ", so repeat the components that were given to within");
+        }
+        Span narrowed = cut.apply(usual, Span.under(bound));
+        return new LocalRows<>(
+                table,
+                access,
+                isPrefix && bound.length > prefix.length ? bound : prefix,
+                narrowed,
+                table.hasTwoOrders()
+                        ? cut.apply(signed, Span.under(table.signed().prefixOf(components)))
+                        : narrowed);
     }
 
     @Override
-    public Rows<K, V> within(Object... components) {
-        Span under = under(components);
-        return new LocalRows<>(schema, access, span.from(under.from()).until(under.until()));
+    public LocalRows<K, V> within(Object... components) {
+        return narrow(
+                components, true, (range, under) -> range.from(under.from()).until(under.until()));
     }
 
     @Override
     public Rows<K, V> from(Object... components) {
-        return new LocalRows<>(schema, access, span.from(under(components).from()));
+        return narrow(components, false, (range, under) -> range.from(under.from()));
     }
 
     @Override
     public Rows<K, V> after(Object... components) {
-        return new LocalRows<>(schema, access, span.from(under(components).until()));
+        return narrow(components, false, (range, under) -> range.from(under.until()));
     }
 
     @Override
     public Rows<K, V> before(Object... components) {
-        return new LocalRows<>(schema, access, span.until(under(components).from()));
+        return narrow(components, false, (range, under) -> range.until(under.from()));
     }
 
     @Override
@@ -71,19 +107,23 @@ class LocalRows<K, V> implements Rows<K, V> {
     }
 
     private Flux<Row<K, V>> list(Function<TreeRange, Stream<StoreView.Entry>> order) {
-        return access.linearizable().publishOn(access.workers().signals()).flatMapMany(rows -> {
-            schema.type().requireFit(rows);
-            return Flux.fromStream(order.apply(span.in(rows.tree()))).map(entry -> schema.decode(rows, entry));
-        });
+        return RowReader.list(
+                access.budget(),
+                access.linearizable().publishOn(access.workers().signals()),
+                rows -> {
+                    TableSchema<K, V> schema = table.in(rows);
+                    schema.type().requireFit(rows);
+                    return order.apply(span(schema).in(rows.tree())).map(entry -> () -> schema.decode(rows, entry));
+                });
     }
 
     @Override
     public Flux<TableChange<K, V>> changes() {
-        return access.stream(new LiveRows<>(schema, span, access).changes());
+        return access.stream(new LiveRows<>(this).changes());
     }
 
     @Override
     public Flux<TableChange<K, V>> changes(@Nullable String lastId) {
-        return access.stream(new LiveRows<>(schema, span, access).changesForRemoteReader(lastId));
+        return access.stream(new LiveRows<>(this).changesForRemoteReader(lastId));
     }
 }

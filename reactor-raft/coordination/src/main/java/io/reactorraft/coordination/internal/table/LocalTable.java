@@ -9,28 +9,31 @@ import reactor.core.publisher.Mono;
 /** A whole table. Immutable. */
 final class LocalTable<K, V> extends LocalRows<K, V> implements Table<K, V> {
 
-    LocalTable(TableSchema<K, V> schema, TableAccess access) {
-        super(schema, access, schema.all());
+    LocalTable(DeclaredTable<K, V> table, TableAccess access) {
+        super(table, access);
     }
 
     @Override
     public String name() {
-        return schema().name();
+        return table().usual().name();
     }
 
     @Override
     public Mono<V> get(K key) {
         return access().linearizable().mapNotNull(rows -> {
-            schema().type().requireFit(rows);
-            Versioned row = rows.tree().get(schema().keyOf(key));
-            return row == null ? null : schema().type().decode(rows, row.value());
+            TableSchema<K, V> schema = table().in(rows);
+            schema.type().requireFit(rows);
+            byte[] bytes = schema.keyOf(key);
+            Versioned row = rows.tree().get(bytes);
+            return row == null ? null : schema.decodeRow(rows, bytes, row.value());
         });
     }
 
     @Override
     public Mono<Void> put(K key, V row) {
         return access().transact(attempt -> {
-            schema().put(attempt, schema().keyOf(key), row);
+            TableSchema<K, V> schema = table().recordedIn(attempt.snapshot());
+            schema.put(attempt, schema.keyOf(key), row);
             return null;
         });
     }
@@ -38,14 +41,14 @@ final class LocalTable<K, V> extends LocalRows<K, V> implements Table<K, V> {
     @Override
     public Mono<Boolean> remove(K key) {
         return access().transact(attempt -> {
-            schema().type().requireFit(attempt.snapshot());
-            return attempt.remove(schema().keyOf(key));
+            TableSchema<K, V> schema = table().recordedIn(attempt.snapshot());
+            schema.type().requireFit(attempt.snapshot());
+            return attempt.remove(schema.keyOf(key));
         });
     }
 
     @Override
     public Flux<Optional<V>> watch(K key) {
-        return access().stream(
-                Flux.defer(() -> new LiveRows<>(schema(), Span.under(schema().keyOf(key)), access()).row()));
+        return access().stream(Flux.defer(() -> new LiveRows<>(within(key)).row()));
     }
 }

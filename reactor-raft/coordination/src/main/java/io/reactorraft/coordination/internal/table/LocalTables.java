@@ -4,6 +4,7 @@ import io.reactorraft.Consistency;
 import io.reactorraft.coordination.Election;
 import io.reactorraft.coordination.internal.replica.Group;
 import io.reactorraft.coordination.internal.replica.TableLog;
+import io.reactorraft.coordination.internal.state.RowSnapshot;
 import io.reactorraft.coordination.internal.threads.Workers;
 import io.reactorraft.coordination.table.Table;
 import io.reactorraft.coordination.table.TableSettings;
@@ -34,33 +35,41 @@ public final class LocalTables implements Tables {
 
     private final TableAccess access;
     private final Codecs codecs;
+    private final Members members;
+    private final StoredNames names = new StoredNames();
+    private final UnreadableRows unreadable = new UnreadableRows();
     private final Once once;
     private final Timers timers;
     private final Outbox outbox;
     private final TablesAdmin admin;
     private final Map<String, LocalTable<?, ?>> tables = new ConcurrentSkipListMap<>();
 
-    /** @param functions gives each task a thread at once, on which nothing else runs */
+    /**
+     * @param functions gives each task a thread at once, on which nothing else runs
+     * @param maxReaderBytes lowers the budget of the readers, for a simulation with few rows
+     */
     public LocalTables(
             TableLog log,
             Workers workers,
             Scheduler functions,
             Function<String, Election> leaderships,
             TableSettings settings,
-            TableHost host) {
-        this.access = new TableAccess(
-                log, workers, functions, host, (settings.quotaBytes() < 0 ? 64L << 20 : settings.quotaBytes()));
+            TableHost host,
+            long maxReaderBytes) {
+        Quota quota = new Quota(settings.quotaBytes(), Runtime.getRuntime().maxMemory(), workers.nanoTime());
+        this.access = new TableAccess(log, workers, functions, host, quota, maxReaderBytes);
+        this.members = new Members(access);
         this.codecs = new Codecs(settings.codecs());
         this.once = new Once(codecs, settings.idempotencyWindow());
         Duties duties = new Duties(access, leaderships);
-        this.timers = new Timers(access, duties, codecs);
-        this.outbox = new Outbox(access, duties, codecs);
+        this.timers = new Timers(duties, codecs, names);
+        this.outbox = new Outbox(duties, codecs, names);
         this.admin = new LocalAdmin(
                 access,
                 name -> Optional.ofNullable(tables.get(name))
-                        .map(LocalRows::schema)
+                        .map(LocalRows::table)
                         .orElse(null),
-                (settings.quotaBytes() < 0 ? 64L << 20 : settings.quotaBytes()));
+                unreadable);
     }
 
     /** Does nothing until the node runs, and ends with the node. */
@@ -69,7 +78,7 @@ public final class LocalTables implements Tables {
         group.ready()
                 .then(access.feeds().attach())
                 .retryWhen(access.workers().retry()) // the replica may have halted
-                .then(access.log().keepExpiring(access.feeds()::firstDeadlineMillis))
+                .then(Mono.when(access.log().keepExpiring(access.feeds()::firstDeadlineMillis), members.follow()))
                 .takeUntilOther(group.ended())
                 .subscribe(
                         nothing -> {}, error -> LOG.error("{} no longer deletes idempotency keys", group.id(), error));
@@ -78,23 +87,28 @@ public final class LocalTables implements Tables {
 
     /** Whether the application has declared no table and no method. */
     public boolean isUnused() {
-        return types().findAny().isEmpty();
+        return tables.isEmpty() && messageTypes().findAny().isEmpty();
     }
 
-    private Stream<RowType<?>> types() {
-        return Stream.<Stream<? extends RowType<?>>>of(
-                        tables.values().stream().map(table -> table.schema().type()), timers.types(), outbox.types())
-                .flatMap(Function.identity());
+    private Stream<RowType<?>> messageTypes() {
+        return Stream.concat(timers.types(), outbox.types());
     }
 
     @Override
     @SuppressWarnings("unchecked") // the classes are compared
     public <K, V> Table<K, V> table(String name, Class<K> keyType, Class<V> rowType) {
         LocalTable<?, ?> table = tables.computeIfAbsent(
-                name, first -> new LocalTable<>(new TableSchema<>(name, keyType, rowType, codecs.of(rowType)), access));
-        if (!table.schema().classes().equals(List.of(keyType, rowType))) {
-            throw new IllegalArgumentException("the table '" + name + "' is declared with other types: "
-                    + table.schema().classes());
+                name,
+                _ -> new LocalTable<>(
+                        new DeclaredTable<>(
+                                access,
+                                members,
+                                uuids -> new TableSchema<>(
+                                        name, keyType, uuids, rowType, codecs.of(rowType), names, unreadable)),
+                        access));
+        List<Class<?>> classes = table.table().usual().classes();
+        if (!classes.equals(List.of(keyType, rowType))) {
+            throw new IllegalArgumentException("the table '" + name + "' is declared with other types: " + classes);
         }
         return (Table<K, V>) table;
     }
@@ -121,11 +135,13 @@ public final class LocalTables implements Tables {
 
     @Override
     public <R> Mono<R> read(Consistency consistency, Function<? super View, ? extends @Nullable R> function) {
-        return access.read(rows -> LocalView.run(new LocalView(rows), function));
+        return access.read(consistency, rows -> LocalView.run(new LocalView(rows), function));
     }
 
     @Override
-    public void retire(String name) {}
+    public void retire(String name) {
+        names.retire(name);
+    }
 
     @Override
     public <T> void onTimer(Class<T> payloadType, BiConsumer<? super T, ? super Tx> method) {
@@ -145,21 +161,37 @@ public final class LocalTables implements Tables {
     /** Compares first, so that an unfit release records none of its shapes. Then each has a transaction, since shapes can be large. */
     @Override
     public Mono<Void> verify() {
-        return Mono.defer(() -> isUnused() ? Mono.empty() : access.linearizable())
-                .publishOn(access.workers().cancels()) // reading all rows may take seconds
-                .doOnNext(rows -> {
-                    types().forEach(type -> type.requireFit(rows));
-                    tables.values().forEach(table -> table.schema().requireReadable(rows));
-                    timers.requireReadable(rows);
-                    outbox.requireReadable(rows);
-                })
-                .thenMany(Flux.fromStream(this::types))
-                .flatMap(type -> access.transact(attempt -> {
-                    attempt.ignoreQuota();
-                    type.record(attempt);
-                    return null;
-                }))
-                .then();
+        return Mono.defer(() -> {
+            names.markComplete();
+            if (isUnused()) {
+                return Mono.empty();
+            }
+            return access.linearizable()
+                    .publishOn(access.workers().cancels()) // reading all rows may take seconds
+                    .doOnNext(this::requireFit)
+                    .thenMany(Flux.fromIterable(tables.values())
+                            .flatMap(table -> table.table().recorded())
+                            .<RowType<?>>map(TableSchema::type)
+                            .concatWith(Flux.fromStream(this::messageTypes)))
+                    .flatMap(type -> access.transact(attempt -> {
+                        type.record(attempt);
+                        return null;
+                    }))
+                    .then(Mono.defer(access.feeds()::attach))
+                    .then(Mono.defer(members::updateQuota));
+        });
+    }
+
+    private void requireFit(RowSnapshot rows) {
+        List<TableSchema<?, ?>> schemas = tables.values().stream()
+                .<TableSchema<?, ?>>map(table -> table.table().in(rows))
+                .toList();
+        Stream.concat(schemas.stream().map(TableSchema::type), messageTypes()).forEach(type -> type.requireFit(rows));
+        schemas.forEach(schema -> schema.requireReadable(rows));
+        timers.requireReadable(rows);
+        outbox.requireReadable(rows);
+        timers.dropRetired(rows);
+        outbox.dropRetired(rows);
     }
 
     @Override

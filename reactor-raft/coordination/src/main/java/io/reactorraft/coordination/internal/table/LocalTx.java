@@ -25,7 +25,7 @@ final class LocalTx extends LocalView implements Tx {
 
     @Override
     public <K, V> void put(Table<K, V> table, K key, V row) {
-        TableSchema<K, V> schema = open(table).schema();
+        TableSchema<K, V> schema = open(table);
         byte[] bytes = schema.keyOf(key);
         if (attempt.get(bytes) == null) {
             noteMove(schema.rowClass(), added, removedWithUnknown);
@@ -35,7 +35,7 @@ final class LocalTx extends LocalView implements Tx {
 
     @Override
     public <K> boolean remove(Table<K, ?> table, K key) {
-        TableSchema<K, ?> schema = open(table).schema();
+        TableSchema<K, ?> schema = open(table);
         byte[] bytes = schema.keyOf(key);
         if (schema.type().hasUnknown(attempt.snapshot(), attempt.get(bytes))) {
             noteMove(schema.rowClass(), removedWithUnknown, added);

@@ -11,20 +11,22 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The application's methods for timers, or those for events. A stored value finds its method by the simple name of its class. Thread-safe. */
+/** The application's methods for timers, or those for events. A stored value finds its method by the stored name of its class. Thread-safe. */
 final class Methods<M> {
 
     private final Keyspace keyspace;
     private final String kind;
     private final String cure;
     private final Codecs codecs;
+    private final StoredNames storedNames;
     private final Map<Class<?>, Bound<M>> byClass = new ConcurrentHashMap<>();
     private final Map<String, Bound<M>> byName = new ConcurrentHashMap<>();
 
     /** A method with the class of its argument. */
     record Bound<M>(String name, RowType<Object> type, M method) {}
 
-    Methods(Keyspace keyspace, String kind, String cure, Codecs codecs) {
+    Methods(Keyspace keyspace, String kind, String cure, Codecs codecs, StoredNames storedNames) {
+        this.storedNames = storedNames;
         this.keyspace = keyspace;
         this.kind = kind;
         this.cure = cure;
@@ -38,11 +40,16 @@ final class Methods<M> {
         for (Class<?> concrete : concreteClassesOf(type).distinct().toList()) {
             String name = Codecs.nameOf(concrete);
             if (!names.add(name)) {
-                throw new IllegalArgumentException("the " + kind + " '" + name + "' has a method already, so "
-                        + concrete.getName() + " cannot get one: each simple name may have one method");
+                throw new IllegalArgumentException(
+                        "the " + kind + " '" + name + "' has a method already, so " + concrete.getName()
+                                + " cannot get one: each name may have one method. If they are two classes, give one of them a @StoredName");
             }
             RowType<Object> rowType = new RowType<>(
-                    keyspace.key(name), "the " + kind + " " + concrete.getName(), codecs.ofAny(concrete), List.of());
+                    keyspace.key(name),
+                    "the " + kind + " " + concrete.getName(),
+                    codecs.ofAny(concrete),
+                    List.of(),
+                    storedNames.declare(keyspace, name));
             added.put(concrete, new Bound<>(name, rowType, method));
         }
         byClass.putAll(added);
@@ -75,6 +82,10 @@ final class Methods<M> {
     @Nullable
     Bound<M> named(String name) {
         return byName.get(name);
+    }
+
+    boolean isRetired(String name) {
+        return storedNames.isRetired(keyspace, name);
     }
 
     Stream<Bound<M>> all() {

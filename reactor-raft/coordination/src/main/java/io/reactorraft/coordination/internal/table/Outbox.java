@@ -7,12 +7,16 @@ import io.reactorraft.coordination.internal.store.StoreView;
 import io.reactorraft.coordination.proto.StoredMessage;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +32,8 @@ import reactor.core.publisher.Mono;
  */
 final class Outbox {
 
-    static final Duration MAX_DELIVERY = Duration.ofMinutes(1);
+    /** A publisher can be cancelled, so one that hangs is. A method that blocks might go on, so it has no limit. */
+    static final Duration MAX_DELIVERY = Duration.ofMinutes(10);
 
     /** Delivered events are removed together, after this many or after {@link #MAX_ROUND}. A crash repeats them. */
     static final int MAX_AT_ONCE = 1_000;
@@ -41,10 +46,14 @@ final class Outbox {
     private final Methods<BiFunction<Object, String, ? extends Publisher<?>>> methods;
     private final AtomicBoolean isStarted = new AtomicBoolean();
 
-    Outbox(TableAccess access, Duties duties, Codecs codecs) {
-        this.access = access;
+    /** The methods that have not returned, by the id of their event. They outlast a lost leadership. */
+    private final Map<StreamId, Mono<Publisher<?>>> calls = new ConcurrentHashMap<>();
+
+    Outbox(Duties duties, Codecs codecs, StoredNames names) {
+        this.access = duties.access();
         this.duties = duties;
-        this.methods = new Methods<>(Keyspace.EVENTS, "event", "add one with @OnEvent or Tables.onEvent", codecs);
+        this.methods =
+                new Methods<>(Keyspace.EVENTS, "event", "add one with @OnEvent or Tables.onEvent", codecs, names);
     }
 
     Stream<RowType<Object>> types() {
@@ -53,8 +62,19 @@ final class Outbox {
 
     void addMethod(Class<?> type, BiFunction<Object, String, ? extends Publisher<?>> method) {
         methods.add(type, method);
+        start();
+    }
+
+    /** From now on, drops the events of retired classes, even if this release has no other. */
+    void dropRetired(RowSnapshot rows) {
+        if (StoredNames.recorded(rows.tree(), Keyspace.EVENTS).stream().anyMatch(methods::isRetired)) {
+            start();
+        }
+    }
+
+    private void start() {
         if (isStarted.compareAndSet(false, true)) {
-            duties.start("outbox", access.local().flatMap(this::deliverFirst));
+            duties.start("outbox", this::deliverFirst);
         }
     }
 
@@ -85,37 +105,55 @@ final class Outbox {
     }
 
     private Mono<Duties.Next> deliverFirst(RowSource rows) {
-        if (!isFirstDue(rows)) {
-            return Mono.just(Duties.Next.AFTER_PAUSE);
+        Span all = Keyspace.EVENTS.all();
+        StoreView.Entry head = all.firstIn(rows.snapshot().tree());
+        if (head == null) {
+            return duties.await(all, null);
+        }
+        Instant now = rows.now();
+        long pauseMillis = pauseMillisOf(head, now);
+        if (pauseMillis > 0) {
+            return duties.await(all, head, pauseMillis);
         }
         // A replica that lags still has events that another instance has delivered.
         return access.linearizable()
-                .map(current -> new RowSource.Committed(current, rows.now()))
-                .filter(Outbox::isFirstDue)
-                .flatMap(this::deliverAll)
-                .defaultIfEmpty(Duties.Next.AFTER_PAUSE);
+                .publishOn(access.workers().cancels())
+                .map(current -> deliverDue(current, now))
+                .onTerminateDetach() // a method that hangs must not keep the rows
+                .flatMap(Function.identity());
     }
 
-    private static boolean isFirstDue(RowSource rows) {
-        return rows.list(Keyspace.EVENTS.all(), 1, false).stream()
-                .anyMatch(first -> Stored.message(first.value().value()).getRetryMillis()
-                        <= rows.now().toEpochMilli());
+    private static long pauseMillisOf(StoreView.Entry event, Instant now) {
+        long retryMillis = Stored.message(event.value().value()).getRetryMillis();
+        return Stored.isOfWrongClock(retryMillis, now) ? 0 : retryMillis - now.toEpochMilli();
     }
 
-    private Mono<Duties.Next> deliverAll(RowSource rows) {
-        List<StoreView.Entry> events = rows.list(Keyspace.EVENTS.all(), MAX_AT_ONCE, false).stream()
+    private Mono<Duties.Next> deliverDue(RowSnapshot rows, Instant now) {
+        List<StoreView.Entry> stored = RowSource.list(Keyspace.EVENTS.all().in(rows.tree()), MAX_AT_ONCE, false);
+        if (stored.isEmpty() || pauseMillisOf(stored.getFirst(), now) > 0) {
+            return Mono.just(Duties.Next.ON_THIS_INSTANCE);
+        }
+        List<StoreView.Entry> events = stored.stream()
                 .takeWhile(event ->
                         !isForLaterRelease(rows, Stored.message(event.value().value())))
                 .toList();
-        if (events.isEmpty()) {
-            return Mono.just(Duties.Next.ON_ANOTHER_INSTANCE);
-        }
+        return events.isEmpty() ? Mono.just(Duties.Next.ON_ANOTHER_INSTANCE) : deliverAll(events);
+    }
+
+    /** Without its unknown properties, the event would say something else than it was emitted for. */
+    private boolean isForLaterRelease(RowSnapshot rows, StoredMessage event) {
+        var bound = methods.named(event.getType());
+        return bound != null && bound.type().hasUnknown(rows, event.getPayload());
+    }
+
+    private Mono<Duties.Next> deliverAll(List<StoreView.Entry> events) {
         LongSupplier clock = access.workers().nanoTime();
         long began = clock.getAsLong();
         AtomicInteger delivered = new AtomicInteger();
         return Flux.fromIterable(events)
-                .concatMap(event -> deliver(rows.snapshot(), event).then(Mono.fromSupplier(delivered::incrementAndGet)))
+                .concatMap(event -> deliver(event).then(Mono.fromSupplier(delivered::incrementAndGet)))
                 .takeUntil(count -> clock.getAsLong() - began >= MAX_ROUND.toNanos())
+                .takeUntilOther(duties.after(MAX_ROUND).flatMap(_ -> awaitDrop(events, delivered.get())))
                 .then(Mono.just(Optional.<Throwable>empty()))
                 .onErrorResume(error -> Mono.just(Optional.of(error)))
                 .flatMap(failure -> {
@@ -127,9 +165,17 @@ final class Outbox {
                 });
     }
 
-    private boolean isForLaterRelease(RowSource rows, StoredMessage event) {
-        var bound = methods.named(event.getType());
-        return bound != null && Duties.isForLaterRelease(bound.type(), rows, event.getPayload(), event.getDueMillis());
+    /** While an event is slow, those before it are removed. So the status names the slow one, and an operator can drop it. */
+    private Mono<Duties.Next> awaitDrop(List<StoreView.Entry> events, int delivered) {
+        if (delivered == events.size()) {
+            return Mono.never();
+        }
+        StoreView.Entry slow = events.get(delivered);
+        return (delivered == 0
+                        ? Mono.empty()
+                        : settle(events, delivered, null)
+                                .retryWhen(access.workers().retry()))
+                .then(duties.await(Span.of(slow.key()), slow));
     }
 
     /** As {@link TableSchema#requireReadable}. */
@@ -143,26 +189,39 @@ final class Outbox {
         });
     }
 
-    private Mono<Void> deliver(RowSnapshot rows, StoreView.Entry entry) {
+    private Mono<Void> deliver(StoreView.Entry entry) {
         StoredMessage event = Stored.message(entry.value().value());
         var bound = methods.named(event.getType());
         if (bound == null) {
-            return Mono.error(new IllegalStateException("this release has no method for the event " + event.getType()));
+            return methods.isRetired(event.getType())
+                    ? Mono.empty()
+                    : Mono.error(
+                            new IllegalStateException("this release has no method for the event " + event.getType()));
         }
-        // Not Mono.defer, which would let a JVM error of the method escape to its thread.
+        return calls.computeIfAbsent(idOf(entry), id -> call(bound, event, id))
+                .flatMap(delivery -> Flux.from(delivery)
+                        .then()
+                        .timeout(MAX_DELIVERY, access.workers().signals()))
+                .contextWrite(context -> context.put(TableAccess.RESERVE, Quota.Reserve.EVENT));
+    }
+
+    /** Not {@code Mono.fromCallable}, which would let a JVM error of the method escape to its thread. */
+    private Mono<Publisher<?>> call(
+            Methods.Bound<BiFunction<Object, String, ? extends Publisher<?>>> bound, StoredMessage event, StreamId id) {
         return Mono.<Publisher<?>>create(sink -> {
                     try {
-                        Object decoded = bound.type().decode(rows, event.getPayload());
+                        Object decoded = bound.type().decode(access.feeds().latest(), event.getPayload());
                         sink.success(Objects.requireNonNull(
-                                bound.method().apply(decoded, idOf(entry).toString()), "the method returned null"));
+                                ScopedValue.where(TableAccess.RESERVE, Quota.Reserve.EVENT)
+                                        .call(() -> bound.method().apply(decoded, id.toString())),
+                                "the method returned null"));
                     } catch (Throwable thrown) {
                         sink.error(thrown);
                     }
                 })
-                .flatMapMany(Flux::from)
-                .then()
                 .subscribeOn(access.workers().cancels())
-                .timeout(MAX_DELIVERY, access.workers().signals());
+                .doOnTerminate(() -> calls.remove(id))
+                .cache();
     }
 
     private Mono<Duties.Next> settle(List<StoreView.Entry> events, int delivered, @Nullable Throwable failure) {
@@ -170,7 +229,7 @@ final class Outbox {
             events.subList(0, delivered)
                     .forEach(event -> attempt.remove(event.key().toByteArray()));
             if (failure == null) {
-                return Duties.Next.AT_ONCE;
+                return Duties.Next.ON_THIS_INSTANCE;
             }
             byte[] key = events.get(delivered).key().toByteArray();
             ByteString stored = attempt.get(key);

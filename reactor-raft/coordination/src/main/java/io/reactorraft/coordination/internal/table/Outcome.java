@@ -8,7 +8,8 @@ record Outcome<R>(
         Call<R> call,
         TableTransaction transaction,
         @Nullable R result,
-        @Nullable Throwable thrown) {
+        @Nullable Throwable thrown,
+        long runNanos) {
 
     boolean writes() {
         return transaction.getWritesCount() > 0;

@@ -11,6 +11,8 @@ import io.reactorraft.coordination.internal.state.StateListener;
 import io.reactorraft.coordination.internal.store.Change;
 import io.reactorraft.coordination.internal.store.KeyTable;
 import io.reactorraft.coordination.internal.store.SortedTree;
+import io.reactorraft.coordination.internal.store.StoreView;
+import io.reactorraft.coordination.internal.threads.Workers;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -18,6 +20,8 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
@@ -25,6 +29,7 @@ import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.FluxSink;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.MonoSink;
 
 /**
  * Tells each subscriber what this replica applies to its range. A change costs nothing for the subscribers of other ranges. Signals on the
@@ -36,13 +41,20 @@ final class RowFeeds implements StateListener {
     static final int MAX_REMOVALS = 10_000;
 
     private final Group group;
+    private final Workers workers;
+    private final ReaderBudget budget;
     private final Consumer<RowUpdate> committer;
+    private final List<HeadWatch> heads = new CopyOnWriteArrayList<>();
+    private final AtomicBoolean isConfirming = new AtomicBoolean();
     private final Topics<ByteString, News> topics = new Topics<>();
     private final BitSet topicLengths = new BitSet();
     private final Deque<Change> removals = new ArrayDeque<>();
     private long removalsKnownAfter;
     private volatile @Nullable KeyTable replica;
     private volatile RowSnapshot latest = new RowSnapshot(SortedTree.empty(), 0, 0);
+
+    /** The latest rows, unless the replica has gone back to an older state, as it does while it rejoins. */
+    private volatile @Nullable RowSnapshot known;
 
     /** What a subscriber hears. The rows are those after the news. */
     sealed interface News {
@@ -56,13 +68,25 @@ final class RowFeeds implements StateListener {
     record Resumed(RowSnapshot rows, long revision, List<ByteString> removed) implements News {}
 
     /** The changes of one entry. Some may lie outside the subscriber's range. */
-    record Changed(RowSnapshot rows, List<Change> changes) implements News {}
+    record Changed(RowSnapshot rows, ReaderBudget.Changes changes) implements News {}
 
     /** The replica has another state, which may be older than what subscribers have seen, or empty. It reaches no subscriber. */
     private record Replaced(RowSnapshot rows) implements News {}
 
-    RowFeeds(Group group, Consumer<RowUpdate> committer) {
+    private record HeadWatch(Span span, long revision, MonoSink<Void> sink) {
+
+        void check(RowSnapshot rows) {
+            StoreView.Entry head = span.firstIn(rows.tree());
+            if ((head == null ? 0 : head.value().revision()) != revision) {
+                sink.success();
+            }
+        }
+    }
+
+    RowFeeds(Group group, Workers workers, ReaderBudget budget, Consumer<RowUpdate> committer) {
         this.group = group;
+        this.workers = workers;
+        this.budget = budget;
         this.committer = committer;
     }
 
@@ -86,6 +110,24 @@ final class RowFeeds implements StateListener {
         return latest;
     }
 
+    /** Emits the newest rows that this process has had. It asks the group only if it has had none. */
+    Mono<RowSnapshot> lastKnown() {
+        Mono<RowSnapshot> own = Mono.fromSupplier(() -> known);
+        return own.switchIfEmpty(Mono.defer(this::attach).then(own))
+                .switchIfEmpty(Mono.defer(() -> group.read(Consistency.LINEARIZABLE, _ -> latest)));
+    }
+
+    /** Completes once the range no longer begins with this row, unchanged. With null, completes once it has a row. */
+    Mono<Void> headChange(Span span, StoreView.@Nullable Entry head) {
+        long revision = head == null ? 0 : head.value().revision();
+        return Mono.create(sink -> {
+            HeadWatch watch = new HeadWatch(span, revision, sink);
+            heads.add(watch);
+            sink.onDispose(() -> heads.remove(watch));
+            watch.check(latest);
+        });
+    }
+
     /** Any thread. */
     long firstDeadlineMillis() {
         KeyTable keys = replica;
@@ -93,14 +135,10 @@ final class RowFeeds implements StateListener {
     }
 
     /**
-     * Begins with a linearizable read, and again after each replacement of the state. Fails if such a read does. The subscriber must ask
-     * for everything, and must not block.
+     * Begins with a linearizable read, and completes when the state is replaced. Fails if that read does. The subscriber must ask for
+     * everything, and must not block.
      */
     Flux<News> follow(Span span, @Nullable StreamId last) {
-        return untilReplaced(span, last).concatWith(untilReplaced(span, null).repeat());
-    }
-
-    private Flux<News> untilReplaced(Span span, @Nullable StreamId last) {
         ByteString topic = ByteString.copyFrom(span.commonPrefix());
         return Flux.<News>create(
                         sink -> {
@@ -140,21 +178,52 @@ final class RowFeeds implements StateListener {
                         .takeWhile(removal -> removal.revision() > last.revision())
                         .map(Change::key)
                         .filter(key -> key.startsWith(topic))
+                        .distinct()
                         .toList());
     }
 
     @Override
     public void rowsChanged(RowUpdate update) {
-        latest = update.after();
+        RowSnapshot rows = update.after();
+        long outdatedBytes = Math.max(0, latest.tree().bytes() - rows.tree().bytes());
+        setLatest(rows);
         committer.accept(update);
         Map<ByteString, List<Change>> byTopic = new LinkedHashMap<>();
         for (Change change : update.changes()) {
+            outdatedBytes += change.weight();
             if (Keyspace.ROWS.has(change.key())) {
                 remember(change);
                 addToTopics(change, byTopic);
             }
         }
-        byTopic.forEach((topic, changes) -> topics.tell(topic, new Changed(update.after(), changes)));
+        budget.rowsChanged(
+                rows, outdatedBytes); // first, so that no entry by itself drops the readers that are up to date
+        byTopic.forEach((topic, changes) ->
+                topics.tell(topic, new Changed(rows, new ReaderBudget.Changes(StreamId.of(rows), changes))));
+    }
+
+    private void setLatest(RowSnapshot rows) {
+        latest = rows;
+        RowSnapshot before = known;
+        if (rows.revision() >= (before == null ? 1 : before.revision())) {
+            known = rows;
+        } else if (before != null && isConfirming.compareAndSet(false, true)) {
+            confirmOlderRows();
+        }
+        heads.forEach(watch -> watch.check(rows));
+    }
+
+    /** After a restore, the older rows are the right ones. */
+    private void confirmOlderRows() {
+        Mono.defer(() -> group.read(Consistency.LINEARIZABLE, _ -> {
+                    known = latest;
+                    isConfirming.set(false);
+                    return true;
+                }))
+                .subscribeOn(workers.signals())
+                .retryWhen(workers.retry())
+                .takeUntilOther(group.ended())
+                .subscribe(_ -> {}, _ -> isConfirming.set(false));
     }
 
     private void remember(Change change) {
@@ -184,7 +253,9 @@ final class RowFeeds implements StateListener {
 
     @Override
     public void rowsReplaced(RowSnapshot rows) {
-        latest = rows;
+        long outdatedBytes = latest.tree().bytes();
+        setLatest(rows);
+        budget.rowsChanged(rows, outdatedBytes);
         removals.clear();
         removalsKnownAfter = rows.revision();
         topics.followed().forEach(topic -> topics.tell(topic, new Replaced(rows)));

@@ -31,22 +31,31 @@ interface RowSource {
     }
 
     /** The committed rows alone. Nobody notes what is read. */
-    record Committed(RowSnapshot snapshot, Instant now) implements RowSource {
+    interface Unnoted extends RowSource {
 
         @Override
-        public @Nullable ByteString get(byte[] key) {
-            Versioned row = snapshot.tree().get(key);
+        default @Nullable ByteString get(byte[] key) {
+            Versioned row = snapshot().tree().get(key);
             return row == null ? null : row.value();
         }
 
         @Override
-        public List<StoreView.Entry> list(Span span, int limit, boolean descending) {
-            return RowSource.list(span.in(snapshot.tree()), limit, descending);
+        default List<StoreView.Entry> list(Span span, int limit, boolean descending) {
+            return RowSource.list(span.in(snapshot().tree()), limit, descending);
         }
 
         @Override
-        public int count(Span span) {
-            return span.in(snapshot.tree()).count();
+        default int count(Span span) {
+            return span.in(snapshot().tree()).count();
+        }
+    }
+
+    /** The committed rows of one moment. */
+    record Committed(RowSnapshot snapshot, Instant now) implements Unnoted {
+
+        /** For readers that do not ask for the time. */
+        Committed(RowSnapshot snapshot) {
+            this(snapshot, Instant.EPOCH);
         }
     }
 }

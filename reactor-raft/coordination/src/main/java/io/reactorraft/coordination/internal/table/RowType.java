@@ -8,6 +8,7 @@ import io.reactorraft.coordination.internal.rules.Limits;
 import io.reactorraft.coordination.internal.state.RowSnapshot;
 import io.reactorraft.coordination.internal.store.Digest;
 import io.reactorraft.coordination.internal.store.StoreView;
+import io.reactorraft.coordination.internal.store.TreeRange;
 import io.reactorraft.coordination.internal.store.Versioned;
 import io.reactorraft.coordination.proto.KeyColumn;
 import io.reactorraft.coordination.proto.StoredShape;
@@ -15,11 +16,13 @@ import io.reactorraft.coordination.table.RowCodec;
 import io.reactorraft.coordination.table.ShapeException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,12 +38,22 @@ final class RowType<V> {
     private final StoredShape shape;
     private final long shapeId;
     private final byte[] shapes;
+    private final Consumer<RowSnapshot> requireNewName;
     private final Set<Long> takenOver = ConcurrentHashMap.newKeySet();
     private final Map<Long, RowCodec.LaterRows<V>> laterRows = new ConcurrentHashMap<>();
     private volatile long recordedInEpoch;
 
-    /** @param description names the type in messages */
-    RowType(byte[] name, String description, Codec<V> codec, List<KeyColumn> key) {
+    /**
+     * @param description names the type in messages
+     * @param requireNewName throws if this release must not begin a name that the group has never had
+     */
+    RowType(
+            byte[] name,
+            String description,
+            Codec<V> codec,
+            List<KeyColumn> key,
+            Consumer<RowSnapshot> requireNewName) {
+        this.requireNewName = requireNewName;
         this.description = description;
         this.codec = codec;
         this.shape = StoredShape.newBuilder()
@@ -73,13 +86,50 @@ final class RowType<V> {
     /** Throws a {@link ShapeException} if this shape is new, and cannot take over the rows. Call it before any read, even of a key. */
     void requireFit(RowSnapshot rows) {
         if (!isRecorded(rows)) {
-            Span.under(shapes).in(rows.tree()).ascending().forEach(this::requireTakeover);
+            TreeRange recorded = Span.under(shapes).in(rows.tree());
+            if (recorded.count() == 0) {
+                requireNewName.accept(rows);
+            }
+            recorded.ascending().forEach(this::requireTakeover);
+        }
+    }
+
+    /** Returns the components of the keys in the latest shape of this name, or null if there is none. */
+    static @Nullable List<KeyColumn> recordedKey(RowSource rows, byte[] name) {
+        return rows.list(Span.under(Keyspace.SHAPES.key(name)), Integer.MAX_VALUE, false).stream()
+                .map(StoreView.Entry::value)
+                .max(Comparator.comparingLong(Versioned::revision))
+                .map(latest ->
+                        Stored.parse(StoredShape.parser(), latest.value()).getKeyList())
+                .orElse(null);
+    }
+
+    /** Whether the group has recorded a shape after this one. */
+    boolean isOutdated(RowSnapshot rows) {
+        Versioned own = rows.tree().get(keyOf(shapeId));
+        return own != null && Span.under(shapes).in(rows.tree()).highestRevision() > own.revision();
+    }
+
+    /** Whether the value has a shape that was recorded after this one. */
+    boolean isLater(RowSnapshot rows, ByteString stored) {
+        return laterRowsOf(rows, stored) != null;
+    }
+
+    /** Returns the value as this release would write it, if an earlier one wrote it and this one can read it. */
+    ByteBuffer upToDate(RowSnapshot rows, ByteString stored) {
+        try {
+            return shapeOf(stored) == shapeId || isLater(rows, stored)
+                    ? contentOf(stored)
+                    : codec.encode(decode(rows, stored));
+        } catch (RuntimeException unreadable) {
+            return contentOf(stored);
         }
     }
 
     /** Records this shape in the transaction, unless the group has it. */
     void record(Attempt attempt) {
         if (!isRecorded(attempt.snapshot()) && attempt.get(keyOf(shapeId)) == null) {
+            requireFit(attempt.snapshot());
             attempt.list(Span.under(shapes), Integer.MAX_VALUE, false).forEach(this::requireTakeover);
             attempt.put(keyOf(shapeId), shape.toByteString());
         }

@@ -1,11 +1,14 @@
 package io.reactorraft.coordination.internal.table;
 
+import com.google.protobuf.ByteString;
 import io.reactorraft.coordination.internal.store.SortedTree;
+import io.reactorraft.coordination.internal.store.StoreView;
 import io.reactorraft.coordination.internal.store.TreeRange;
 import io.reactorraft.coordination.proto.RowRead;
 import java.util.Arrays;
 import java.util.NavigableMap;
 import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
 
 /** A range of encoded keys. Nobody changes its arrays. */
 final class Span {
@@ -30,10 +33,15 @@ final class Span {
         return new Span(prefix, until);
     }
 
+    static Span of(ByteString key) {
+        byte[] bytes = key.toByteArray();
+        return new Span(bytes, next(bytes));
+    }
+
     static Span of(RowRead read) {
-        byte[] key = read.getKey().toByteArray();
-        return new Span(
-                key, read.getUntil().isEmpty() ? next(key) : read.getUntil().toByteArray());
+        return read.getUntil().isEmpty()
+                ? of(read.getKey())
+                : new Span(read.getKey().toByteArray(), read.getUntil().toByteArray());
     }
 
     /** Returns the lowest key behind this key. */
@@ -73,6 +81,10 @@ final class Span {
         return Arrays.copyOf(from, length);
     }
 
+    boolean isEmpty() {
+        return Arrays.compareUnsigned(from, until) >= 0;
+    }
+
     boolean has(byte[] key) {
         return Arrays.compareUnsigned(from, key) <= 0 && Arrays.compareUnsigned(key, until) < 0;
     }
@@ -81,7 +93,11 @@ final class Span {
         return new TreeRange(tree, from, until);
     }
 
+    StoreView.@Nullable Entry firstIn(SortedTree tree) {
+        return in(tree).ascending().findFirst().orElse(null);
+    }
+
     <T> SortedMap<byte[], T> in(NavigableMap<byte[], T> map) {
-        return map.subMap(from, Arrays.compareUnsigned(from, until) < 0 ? until : from);
+        return map.subMap(from, isEmpty() ? from : until);
     }
 }

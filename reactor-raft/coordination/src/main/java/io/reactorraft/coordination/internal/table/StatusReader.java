@@ -9,10 +9,10 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Reads the sizes and the troubles from the rows. Its cost grows with the number of tables and classes, and not with that of the rows. */
 record StatusReader(RowSource rows) {
@@ -22,22 +22,22 @@ record StatusReader(RowSource rows) {
     /** Work that has been due for so long is a trouble, even if no attempt has failed. */
     static final Duration MAX_DELAY = Duration.ofMinutes(1);
 
-    TablesStatus read(long quotaBytes, long conflicts) {
+    TablesStatus read(Quota quota, long conflicts, List<TablesStatus.UnreadableRow> unreadable) {
         SortedTree tree = rows.snapshot().tree();
         SortedMap<String, Integer> sizes = new TreeMap<>();
-        Keyspace.namesUnder(tree, Keyspace.SHAPES.key(Keyspace.ROWS.all().from()))
+        StoredNames.recorded(tree, Keyspace.ROWS)
                 .forEach(name -> sizes.put(name, rows.count(Span.under(Keyspace.ROWS.key(name)))));
         return new TablesStatus(
                 tree.bytes(),
-                quotaBytes,
+                quota.bytes(rows.snapshot()),
                 Collections.unmodifiableSortedMap(sizes),
                 rows.count(Keyspace.ONCE.all()),
                 conflicts,
                 timers(),
                 events(),
-                false,
-                false,
-                List.of());
+                quota.isFull(rows.snapshot()),
+                quota.exceedsHeap(tree.bytes()),
+                unreadable);
     }
 
     private TablesStatus.Backlog timers() {
@@ -53,7 +53,7 @@ record StatusReader(RowSource rows) {
             due += rows.count(span);
             for (StoreView.Entry first : rows.list(span, 1, false)) {
                 String id = Timers.idOf(type, first);
-                Duration delay = delayOf(timer(id));
+                Duration delay = delayOf(Timers.dueMillisOf(type, first));
                 longest = delay.compareTo(longest) > 0 ? delay : longest;
                 if (delay.compareTo(MAX_DELAY) >= 0) {
                     troubled.add(id);
@@ -65,11 +65,9 @@ record StatusReader(RowSource rows) {
                 due,
                 longest,
                 rows.count(Keyspace.FAILING_TIMERS.all()),
-                troubled.stream().map(id -> trouble(id, timer(id))).toList());
-    }
-
-    private StoredMessage timer(String id) {
-        return Objects.requireNonNull(Timers.find(rows, id));
+                troubled.stream()
+                        .flatMap(id -> Stream.ofNullable(Timers.find(rows, id)).map(timer -> trouble(id, timer)))
+                        .toList());
     }
 
     /** Only the first event is ever tried. */
@@ -84,15 +82,15 @@ record StatusReader(RowSource rows) {
         return new TablesStatus.Backlog(
                 size,
                 size,
-                delayOf(event),
+                delayOf(event.getDueMillis()),
                 isFailing ? 1 : 0,
-                isFailing || delayOf(event).compareTo(MAX_DELAY) >= 0
+                isFailing || delayOf(event.getDueMillis()).compareTo(MAX_DELAY) >= 0
                         ? List.of(trouble(Outbox.idOf(first).toString(), event))
                         : List.of());
     }
 
-    private Duration delayOf(StoredMessage message) {
-        Duration delay = Duration.between(Instant.ofEpochMilli(message.getDueMillis()), rows.now());
+    private Duration delayOf(long dueMillis) {
+        Duration delay = Duration.between(Instant.ofEpochMilli(dueMillis), rows.now());
         return delay.isNegative() ? Duration.ZERO : delay;
     }
 

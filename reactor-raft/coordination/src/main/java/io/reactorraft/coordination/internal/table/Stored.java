@@ -12,7 +12,7 @@ import java.time.Instant;
 final class Stored {
 
     private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
-    private static final Duration MAX_PAUSE = Duration.ofMinutes(1);
+    static final Duration MAX_PAUSE = Duration.ofMinutes(1);
     private static final int MAX_ERROR_CHARS = 256;
 
     private Stored() {}
@@ -27,6 +27,11 @@ final class Stored {
 
     static StoredMessage message(ByteString bytes) {
         return parse(StoredMessage.parser(), bytes);
+    }
+
+    /** A pause that ends later than any pause could was set by a clock that has since been corrected. */
+    static boolean isOfWrongClock(long retryMillis, Instant now) {
+        return retryMillis - now.toEpochMilli() > 2 * MAX_PAUSE.toMillis();
     }
 
     /** Counts a failure, and sets the time of the next attempt. */

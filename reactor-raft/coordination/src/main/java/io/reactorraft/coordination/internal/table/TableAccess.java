@@ -1,43 +1,80 @@
 package io.reactorraft.coordination.internal.table;
 
+import io.reactorraft.Consistency;
 import io.reactorraft.coordination.internal.replica.TableLog;
 import io.reactorraft.coordination.internal.state.RowSnapshot;
+import io.reactorraft.coordination.internal.state.RowUpdate;
 import io.reactorraft.coordination.internal.threads.PacedExecutor;
 import io.reactorraft.coordination.internal.threads.Workers;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
+import reactor.util.context.ContextView;
 
 /** The ways in which the tables of this process read and write. Thread-safe. */
 final class TableAccess {
 
-    private final TableLog log;
-    private final Workers workers;
+    /** Bound while an event's method is called. Its publisher has the reserve in its context instead. */
+    static final ScopedValue<Quota.Reserve> RESERVE = ScopedValue.newInstance();
+
     private final TableHost host;
+    private final Committer.Shared shared;
+    private final RowFeeds feeds;
+    private final ReaderBudget budget;
+    private final Scheduler watchers;
+    private final List<Committer> writers = new CopyOnWriteArrayList<>();
     private final Committer writer;
     private final Committer reader;
-    private final RowFeeds feeds;
-    private final Scheduler watchers;
+    private final Committer staleReader;
 
-    TableAccess(TableLog log, Workers workers, Scheduler functions, TableHost host, long quotaBytes) {
-        this.log = log;
-        this.workers = workers;
+    TableAccess(TableLog log, Workers workers, Scheduler functions, TableHost host, Quota quota, long maxReaderBytes) {
         this.host = host;
+        this.shared = new Committer.Shared(log, workers, functions, new Turns(), quota, new AtomicLong());
+        this.budget =
+                new ReaderBudget(rows -> Math.min(maxReaderBytes, quota.bytes(rows) / ReaderBudget.SHARE_OF_QUOTA));
+        this.feeds = new RowFeeds(log.group(), workers, budget, this::applied);
         this.watchers = Schedulers.fromExecutor(new PacedExecutor(workers.signals()));
-        this.writer = new Committer(log, workers, functions, quotaBytes, false);
-        this.reader = new Committer(log, workers, functions, quotaBytes, true);
-        this.feeds = new RowFeeds(log.group(), writer::applied);
+        String id = log.group().id();
+        this.writer = newWriter("");
+        this.reader = new Committer(id, withTime(log.linearizable()), Committer.Freshness.AFTER_CALL, shared);
+        // Between two groups in a database, there is no group's time.
+        Mono<Instant> anyTime = Mono.defer(log.group()::time).onErrorResume(_ -> Mono.just(Instant.now()));
+        this.staleReader = new Committer(
+                id, feeds.lastKnown().zipWhen(_ -> anyTime, RowSource.Committed::new), Committer.Freshness.ANY, shared);
+    }
+
+    /** Returns a queue of its own, with its own threads. Its transactions take turns with the others as those of another instance do. */
+    Committer newWriter(String suffix) {
+        Committer added =
+                new Committer(log().group().id() + suffix, local(), Committer.Freshness.AFTER_VERDICT, shared);
+        writers.add(added);
+        return added;
+    }
+
+    private void applied(RowUpdate update) {
+        if (shared.turns().applied(update, workers().nanoTime().getAsLong())) {
+            workers().signals().schedule(() -> writers.forEach(Committer::turnHasEnded));
+        }
     }
 
     TableLog log() {
-        return log;
+        return shared.log();
     }
 
     Workers workers() {
-        return workers;
+        return shared.workers();
+    }
+
+    Quota quota() {
+        return shared.quota();
     }
 
     TableHost host() {
@@ -48,37 +85,62 @@ final class TableAccess {
         return feeds;
     }
 
+    ReaderBudget budget() {
+        return budget;
+    }
+
     /** Signals to the watchers of single rows. */
     Scheduler watchers() {
         return watchers;
     }
 
     long conflicts() {
-        return writer.conflicts();
+        return shared.conflicts().get();
     }
 
     <R> Mono<R> transact(Function<Attempt, ? extends @Nullable R> function) {
-        LocalView.requireOutsideFunction();
-        return host.transaction(host.request(writer.submit(function)));
+        return host.transaction(request(context -> transact(
+                writer,
+                Objects.requireNonNull(context.getOrDefault(RESERVE, RESERVE.orElse(Quota.Reserve.NONE))),
+                function)));
     }
 
-    <R> Mono<R> read(Function<RowSource, ? extends @Nullable R> function) {
-        LocalView.requireOutsideFunction();
-        return host.request(
-                reader.submit(attempt -> function.apply(new RowSource.Committed(attempt.snapshot(), attempt.now()))));
+    <R> Mono<R> transact(Committer queue, Quota.Reserve reserve, Function<Attempt, ? extends @Nullable R> function) {
+        return queue.<R>submit(function, reserve)
+                .onErrorResume(
+                        DeclaredTable.Unrecorded.class,
+                        first -> first.record().then(transact(queue, reserve, function)));
     }
 
+    <R> Mono<R> read(Consistency consistency, Function<RowSource, ? extends @Nullable R> function) {
+        Committer queue = consistency == Consistency.STALE ? staleReader : reader;
+        return request(_ -> queue.submit(attempt -> function.apply(attempt.committed()), Quota.Reserve.NONE));
+    }
+
+    /** A subscriber that goes on for long does not keep the rows in the heap through its subscription. */
     Mono<RowSnapshot> linearizable() {
+        return request(_ -> log().linearizable()).onTerminateDetach();
+    }
+
+    /** A function must neither make a request nor subscribe to one, which would take effect whatever becomes of the function. */
+    private <R> Mono<R> request(Function<ContextView, Mono<R>> request) {
         LocalView.requireOutsideFunction();
-        return host.request(log.linearizable());
+        return host.request(Mono.deferContextual(context -> {
+            LocalView.requireOutsideFunction();
+            return request.apply(context);
+        }));
     }
 
     /** Emits the rows of this replica with the group's time. */
     Mono<RowSource.Committed> local() {
-        return log.local().zipWhen(rows -> log.group().time(), RowSource.Committed::new);
+        return withTime(log().local());
+    }
+
+    private Mono<RowSource.Committed> withTime(Mono<RowSnapshot> rows) {
+        return rows.zipWhen(_ -> log().group().time(), RowSource.Committed::new).onTerminateDetach();
     }
 
     <T> Flux<T> stream(Flux<T> stream) {
-        return host.stream(stream.takeUntilOther(log.group().ended()));
+        return host.stream(stream.takeUntilOther(log().group().ended()));
     }
 }

@@ -3,44 +3,38 @@ package io.reactorraft.coordination.internal.table;
 import com.google.protobuf.ByteString;
 import io.reactorraft.RaftException;
 import io.reactorraft.coordination.internal.state.RowSnapshot;
+import io.reactorraft.coordination.internal.store.SortedTree;
 import io.reactorraft.coordination.internal.store.StoreView;
 import io.reactorraft.coordination.proto.StoredMessage;
 import java.time.Instant;
-import java.util.List;
+import java.util.Arrays;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
 
 /**
- * Sets and runs timers. They are sorted by their class and then by their time, so a class without a method holds up no other. The
- * transaction that runs a timer deletes it, so a second instance that runs it too meets a conflict. Thread-safe.
+ * Stores timers. They are sorted by their class and then by their time, so a class without a method holds up no other. A
+ * {@link TimerQueue} runs those of one class. Thread-safe.
  */
 final class Timers {
 
-    /** So many due timers of a class are in flight, which leaves room for the application's own transactions. */
-    static final int MAX_AT_ONCE = 256;
-
-    private static final Logger LOG = LoggerFactory.getLogger(Timers.class);
     private static final Instant LATEST = Instant.parse("9999-12-31T23:59:59Z");
     private static final String ID = "the id of a timer";
 
-    private final TableAccess access;
-    private final Duties duties;
-    private final Set<String> running = ConcurrentHashMap.newKeySet();
-    private final Methods<BiConsumer<Object, Attempt>> methods;
+    /** Failures are listed while the tables take less than so many percent of their quota, which is where their alert begins. */
+    private static final int PERCENT_WITH_ROOM = 80;
 
-    Timers(TableAccess access, Duties duties, Codecs codecs) {
-        this.access = access;
+    private final Duties duties;
+    private final Methods<BiConsumer<Object, Attempt>> methods;
+    private final Set<String> dropping = ConcurrentHashMap.newKeySet();
+
+    Timers(Duties duties, Codecs codecs, StoredNames names) {
         this.duties = duties;
-        this.methods = new Methods<>(Keyspace.TIMERS, "timer", "add one with @OnTimer or Tables.onTimer", codecs);
+        this.methods =
+                new Methods<>(Keyspace.TIMERS, "timer", "add one with @OnTimer or Tables.onTimer", codecs, names);
     }
 
     Stream<RowType<Object>> types() {
@@ -48,7 +42,14 @@ final class Timers {
     }
 
     void addMethod(Class<?> type, BiConsumer<Object, Attempt> method) {
-        methods.add(type, method).forEach(bound -> duties.start("timers." + bound.name(), runDue(bound)));
+        methods.add(type, method).forEach(bound -> new TimerQueue(duties, bound.name(), bound).start());
+    }
+
+    /** From now on, drops the timers of retired classes when they are due. */
+    void dropRetired(RowSnapshot rows) {
+        StoredNames.recorded(rows.tree(), Keyspace.TIMERS).stream()
+                .filter(name -> methods.isRetired(name) && dropping.add(name))
+                .forEach(name -> new TimerQueue(duties, name, null).start());
     }
 
     void set(Attempt attempt, Instant time, String id, Object payload) {
@@ -59,35 +60,93 @@ final class Timers {
         ByteString encoded = bound.type().encode(attempt, payload, null);
         // Rounded up, so that a timer never runs early.
         long dueMillis = time.plusNanos(TimeUnit.MILLISECONDS.toNanos(1) - 1).toEpochMilli();
-        cancel(attempt, id);
-        put(
-                attempt,
-                id,
-                StoredMessage.newBuilder()
-                        .setType(bound.name())
-                        .setDueMillis(dueMillis)
-                        .build(),
-                encoded);
+        StoredMessage replaced = find(attempt, id);
+        if (replaced != null && !replaced.getType().equals(bound.name())) {
+            throw new IllegalArgumentException(
+                    "the id of this timer of the class " + bound.name() + " belongs to a timer of the class "
+                            + replaced.getType() + ": give each its own id, or call tx.cancel first");
+        }
+        StoredMessage timer = StoredMessage.newBuilder()
+                .setType(bound.name())
+                .setDueMillis(dueMillis)
+                .build();
+        attempt.atomically(() -> {
+            cancel(attempt, id);
+            put(attempt, id, timer, encoded);
+        });
     }
 
     private static void put(Attempt attempt, String id, StoredMessage timer, ByteString payload) {
         attempt.put(keyOf(id, timer), payload);
         attempt.put(Keyspace.TIMER_IDS.key(id), timer.toByteString());
-        if (timer.getFailures() > 0) {
-            attempt.put(Keyspace.FAILING_TIMERS.key(id), ByteString.EMPTY);
-        }
     }
 
     static boolean cancel(Attempt attempt, String id) {
         StoredMessage timer = find(attempt, id);
         if (timer != null) {
-            attempt.remove(keyOf(id, timer));
-            attempt.remove(Keyspace.TIMER_IDS.key(id));
-            if (timer.getFailures() > 0) {
-                attempt.remove(Keyspace.FAILING_TIMERS.key(id));
-            }
+            attempt.atomically(() -> {
+                attempt.remove(keyOf(id, timer));
+                attempt.remove(Keyspace.TIMER_IDS.key(id));
+                if (timer.getFailures() > 0) {
+                    attempt.remove(Keyspace.FAILING_TIMERS.key(id));
+                }
+            });
         }
         return timer != null;
+    }
+
+    /** Removes the timer that has this key, and returns its payload. Returns null if it has run, or was set again for another time. */
+    static @Nullable ByteString take(Attempt attempt, byte[] key, String id) {
+        ByteString payload = attempt.get(key);
+        StoredMessage timer = payload == null ? null : find(attempt, id);
+        if (timer == null || !Arrays.equals(key, keyOf(id, timer))) {
+            attempt.remove(key); // release 0.8 has left this half of a timer that it refused
+            return null;
+        }
+        cancel(attempt, id);
+        return payload;
+    }
+
+    /** Counts a failure of the timer that has this key, and moves it behind a pause. That takes next to no room from the application. */
+    static void postpone(Attempt attempt, byte[] key, String id, Throwable error) {
+        StoredMessage timer = find(attempt, id);
+        ByteString payload = take(attempt, key, id);
+        if (timer == null || payload == null) {
+            return;
+        }
+        byte[] failingKey = Keyspace.FAILING_TIMERS.key(id);
+        Span failing = Keyspace.FAILING_TIMERS.all();
+        SortedTree rows = attempt.unnotedRows();
+        boolean isListed = rows.bytes() < attempt.quotaBytes() / 100 * PERCENT_WITH_ROOM
+                || rows.get(failingKey) != null
+                || failing.in(rows).count() < StatusReader.MAX_TROUBLES;
+        StoredMessage.Builder failed = Stored.failed(timer, error, attempt.now()).toBuilder();
+        if (!isListed || failing.until(failingKey).in(rows).count() >= StatusReader.MAX_TROUBLES) {
+            failed.clearError(); // no status would show it
+        }
+        attempt.ignoreQuota();
+        put(
+                attempt,
+                id,
+                failed.setDueMillis(failed.getRetryMillis()).clearRetryMillis().build(),
+                payload);
+        if (isListed) {
+            attempt.put(failingKey, ByteString.EMPTY);
+        }
+    }
+
+    /** Makes a failing timer due, unless it has changed. */
+    static void endPause(Attempt attempt, byte[] key, String id) {
+        StoredMessage timer = find(attempt, id);
+        ByteString payload = attempt.get(key);
+        if (timer != null && payload != null) {
+            attempt.remove(key);
+            put(
+                    attempt,
+                    id,
+                    timer.toBuilder().setDueMillis(attempt.now().toEpochMilli()).build(),
+                    payload);
+        }
     }
 
     static @Nullable StoredMessage find(RowSource rows, String id) {
@@ -111,7 +170,7 @@ final class Timers {
         return KeyBytes.readText(timer.key().substring(keyAt(type, 0).length).asReadOnlyByteBuffer());
     }
 
-    private static long dueMillisOf(String type, StoreView.Entry timer) {
+    static long dueMillisOf(String type, StoreView.Entry timer) {
         return KeyBytes.readNumber(
                 timer.key().substring(Keyspace.TIMERS.key(type).length).asReadOnlyByteBuffer());
     }
@@ -125,79 +184,5 @@ final class Timers {
                         .ascending()
                         .forEach(
                                 timer -> bound.type().decode(rows, timer.value().value())));
-    }
-
-    private Mono<Duties.Next> runDue(Methods.Bound<BiConsumer<Object, Attempt>> bound) {
-        return access.local().flatMap(rows -> {
-            List<StoreView.Entry> due = rows.list(due(bound.name(), rows.now()), MAX_AT_ONCE, false);
-            List<StoreView.Entry> own = due.stream()
-                    .filter(timer -> !Duties.isForLaterRelease(
-                            bound.type(), rows, timer.value().value(), dueMillisOf(bound.name(), timer)))
-                    .toList();
-            Duties.Next next = own.size() < due.size() ? Duties.Next.ON_ANOTHER_INSTANCE : Duties.Next.AT_ONCE;
-            AtomicBoolean isLogged = new AtomicBoolean();
-            return Flux.fromIterable(own)
-                    .flatMapDelayError(timer -> run(bound, timer, isLogged), MAX_AT_ONCE, 1)
-                    .then(Mono.just(due.isEmpty() ? Duties.Next.AFTER_PAUSE : next));
-        });
-    }
-
-    private Mono<Void> run(
-            Methods.Bound<BiConsumer<Object, Attempt>> bound, StoreView.Entry timer, AtomicBoolean isLogged) {
-        byte[] key = timer.key().toByteArray();
-        String id = idOf(bound.name(), timer);
-        return access.<Void>transact(attempt -> {
-                    ByteString payload = attempt.get(key);
-                    // The group's time is an estimate, which may have stepped back since the timer was listed.
-                    boolean isDue = due(bound.name(), attempt.now()).has(key);
-                    if (isDue && payload != null && cancel(attempt, id)) {
-                        runAlone(
-                                id,
-                                () -> bound.method().accept(bound.type().decode(attempt.snapshot(), payload), attempt));
-                    }
-                    return null;
-                })
-                .onErrorResume(Timers::isOfTimer, error -> {
-                    if (isLogged.compareAndSet(false, true)) {
-                        LOG.warn("A timer of the class {} has failed, and is tried again", bound.name(), error);
-                    }
-                    return postpone(key, id, error);
-                });
-    }
-
-    /** An outage of the group is no failure of a timer. */
-    private static boolean isOfTimer(Throwable error) {
-        return error instanceof RaftException.Rejected || !(error instanceof RaftException);
-    }
-
-    /** A method that loops would otherwise take one more thread at each attempt, until no transaction could run. */
-    private void runAlone(String id, Runnable method) {
-        if (!running.add(id)) {
-            throw new IllegalStateException("the method has not returned from its earlier attempt");
-        }
-        try {
-            method.run();
-        } finally {
-            running.remove(id);
-        }
-    }
-
-    /** If the timer has run after all, or was set again for another time, its key is gone. */
-    private Mono<Void> postpone(byte[] key, String id, Throwable error) {
-        return access.transact(attempt -> {
-            ByteString payload = attempt.get(key);
-            StoredMessage timer = find(attempt, id);
-            if (payload != null && timer != null) {
-                StoredMessage failed = Stored.failed(timer, error, attempt.now());
-                attempt.ignoreQuota();
-                attempt.remove(key);
-                put(
-                        attempt,
-                        id,
-                        failed.toBuilder().setDueMillis(failed.getRetryMillis()).build(),
-                        payload);
-            }
-            return null;
-        });
     }
 }

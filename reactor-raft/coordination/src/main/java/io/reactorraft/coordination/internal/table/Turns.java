@@ -1,83 +1,199 @@
 package io.reactorraft.coordination.internal.table;
 
-import com.google.protobuf.ByteString;
 import io.reactorraft.coordination.internal.state.RowUpdate;
 import io.reactorraft.coordination.proto.RowRead;
 import io.reactorraft.coordination.proto.RowWrite;
+import io.reactorraft.coordination.proto.TableBatch;
 import io.reactorraft.coordination.proto.TableResult;
 import io.reactorraft.coordination.proto.TableTransaction;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Gives each instance its turn on a hot row. Every instance sees in the log who has lost on which keys, and holds back its own writes there
- * until the losers have come again, in the order in which they lost. It only delays proposals, so correctness does not depend on it. The
- * {@link Committer} guards it.
+ * Gives each transaction its turn. Every instance sees in the log who has lost on which keys, and holds back its own writes there until the
+ * losers have come again, in the order in which they lost. It only delays proposals, so correctness does not depend on it.
+ *
+ * <ul>
+ * <li>After one loss, an instance has a turn on the key or range that had changed.
+ * <li>After two, it has a turn on all that the transaction has read.
+ * <li>If that transaction is slow, its own instance waits, too, and the turn lasts as long as the transaction needs.
+ * </ul>
+ *
+ * <p><b>Threads.</b> Only the apply thread changes the claims. Any thread may ask.
  */
 final class Turns {
 
-    /** Further losers just try again. */
+    /** Further quick losers just try again. As many slow ones can have a turn besides. */
     static final int MAX_CLAIMS = 64;
 
-    private final List<Claim> claims = new ArrayList<>();
+    /** Writers that wait for a slow transaction must still have time for their own run. */
+    static final Duration MAX_SLOW_TURN = Duration.ofSeconds(8);
 
-    private record Claim(String proposer, ByteString key, Span span, long expiresNanos) {}
+    /** A loser keeps its turn for so many round trips, within these bounds. */
+    private static final int TURN_TRIPS = 10;
 
-    /** Returns whether a claim has ended. */
-    boolean applied(RowUpdate update, long expiresNanos) {
-        String proposer = update.batch().getProposer();
-        boolean hasEnded = claims.removeIf(claim -> claim.proposer.equals(proposer) && hasWon(update, claim));
+    private static final Duration MIN_TURN = Duration.ofMillis(50);
+    private static final Duration MAX_TURN = Duration.ofSeconds(1);
+
+    /** A slow transaction spends this part of a run on waiting for the writes that were under way when it got its turn. */
+    private static final int SETTLING_SHARE = 10;
+
+    /** The slow ones come first, since a quick loser loses little by waiting. */
+    private volatile List<Claim> claims = List.of();
+
+    private volatile long tripNanos;
+
+    /** @param owner the id of the call, or after a first loss the key that had changed */
+    record Claim(String proposer, Object owner, SpanSet keys, boolean isSlow, long expiresNanos) {
+
+        /** A loser may never come again, because it has crashed or its function no longer writes. */
+        boolean hasExpired(long nowNanos) {
+            return nowNanos - expiresNanos >= 0;
+        }
+
+        private boolean isOf(String instance, Object callOrKey) {
+            return proposer.equals(instance) && owner.equals(callOrKey);
+        }
+
+        private boolean isWrittenBy(TableTransaction transaction) {
+            for (RowWrite write : transaction.getWritesList()) {
+                if (!write.getAppends() && keys.has(write.getKey().toByteArray())) {
+                    return true;
+                }
+            }
+            return false;
+        }
+
+        private boolean isServedBy(TableTransaction transaction) {
+            if (owner instanceof Long call) {
+                return transaction.hasTurn() && transaction.getTurn().getCall() == call;
+            }
+            for (RowRead read : transaction.getReadsList()) {
+                if (read.getKey().equals(owner)) {
+                    return true;
+                }
+            }
+            return false;
+        }
+    }
+
+    void noteRoundTrip(long nanos) {
+        tripNanos = nanos;
+    }
+
+    private long quickTurnNanos() {
+        return Math.clamp(TURN_TRIPS * tripNanos, MIN_TURN.toNanos(), MAX_TURN.toNanos());
+    }
+
+    /** Returns how long a slow transaction waits between the loss that gave it its turn and its next run. */
+    long settlingNanos(long runNanos) {
+        return Math.max(runNanos / SETTLING_SHARE, Math.min(quickTurnNanos(), runNanos) / 2);
+    }
+
+    /** Notes the verdicts on a batch of any instance. Returns whether a claim has ended. */
+    boolean applied(RowUpdate update, long nowNanos) {
+        TableBatch batch = update.batch();
+        if (claims.isEmpty() && !update.result().getVerdictsList().contains(TableResult.Verdict.CONFLICT)) {
+            return false;
+        }
+        List<Claim> next = new ArrayList<>(claims);
+        boolean hasEnded = next.removeIf(claim -> claim.hasExpired(nowNanos) || hasWon(claim, update));
         for (RowRead lost : update.lost()) {
-            if (claims.size() < MAX_CLAIMS
-                    && claims.stream()
-                            .noneMatch(each -> each.proposer.equals(proposer) && each.key.equals(lost.getKey()))) {
-                claims.add(new Claim(proposer, lost.getKey(), Span.of(lost), expiresNanos));
+            if (next.stream().noneMatch(claim -> claim.isOf(batch.getProposer(), lost.getKey()))) {
+                SpanSet keys = new SpanSet();
+                keys.add(Span.of(lost));
+                add(next, new Claim(batch.getProposer(), lost.getKey(), keys, false, nowNanos + quickTurnNanos()));
             }
         }
+        for (int i = 0; i < batch.getTransactionsCount(); i++) {
+            TableTransaction loser = batch.getTransactions(i);
+            // One that has built on other transactions of its batch runs behind them again, in their turn.
+            if (loser.hasTurn() && hasLost(update, i) && loser.getWritesCount() > 0 && loser.getAfterCount() == 0) {
+                add(next, claimOnReads(next, batch.getProposer(), loser, nowNanos));
+            }
+        }
+        claims = List.copyOf(next);
         return hasEnded;
     }
 
-    private static boolean hasWon(RowUpdate update, Claim claim) {
-        for (int i = 0; i < update.batch().getTransactionsCount(); i++) {
-            if (update.result().getVerdicts(i) != TableResult.Verdict.CONFLICT
-                    && reads(update.batch().getTransactions(i), claim)) {
+    private static boolean hasLost(RowUpdate update, int transaction) {
+        return update.result().getVerdicts(transaction) == TableResult.Verdict.CONFLICT;
+    }
+
+    private static boolean hasWon(Claim claim, RowUpdate update) {
+        TableBatch batch = update.batch();
+        for (int i = 0; i < batch.getTransactionsCount() && claim.proposer.equals(batch.getProposer()); i++) {
+            if (!hasLost(update, i) && claim.isServedBy(batch.getTransactions(i))) {
                 return true;
             }
         }
         return false;
     }
 
-    /** A loser may never come again, because it has crashed or its function no longer writes. */
-    void expire(long nowNanos) {
-        claims.removeIf(claim -> nowNanos - claim.expiresNanos >= 0);
+    private Claim claimOnReads(List<Claim> earlier, String proposer, TableTransaction loser, long nowNanos) {
+        SpanSet keys = new SpanSet();
+        loser.getReadsList().forEach(read -> keys.add(Span.of(read)));
+        Long call = loser.getTurn().getCall();
+        long runNanos = TimeUnit.MILLISECONDS.toNanos(loser.getTurn().getRunMillis());
+        if (!Watchdog.isSlow(runNanos)) {
+            return new Claim(proposer, call, keys, false, nowNanos + 2 * runNanos + quickTurnNanos());
+        }
+        long waitNanos = earlier.stream()
+                .takeWhile(claim -> claim.isSlow && !claim.isOf(proposer, call))
+                .filter(claim -> claim.isWrittenBy(loser))
+                .mapToLong(claim -> claim.expiresNanos - nowNanos)
+                .max()
+                .orElse(0);
+        // The next run may take longer than the last. The turn ends with its commit anyway.
+        long turnNanos = waitNanos + settlingNanos(runNanos) + 2 * runNanos + quickTurnNanos();
+        return new Claim(proposer, call, keys, true, nowNanos + Math.min(turnNanos, MAX_SLOW_TURN.toNanos()));
     }
 
-    /** The transaction of the oldest claim never waits, so instances cannot wait for each other. */
-    boolean mustWait(String proposer, TableTransaction transaction) {
+    /** A claim that is renewed keeps its place. */
+    private static void add(List<Claim> all, Claim added) {
+        int slow = 0;
+        for (int i = 0; i < all.size(); i++) {
+            Claim claim = all.get(i);
+            if (claim.isOf(added.proposer, added.owner) && claim.isSlow == added.isSlow) {
+                all.set(i, added);
+                return;
+            }
+            slow += claim.isSlow ? 1 : 0;
+        }
+        if ((added.isSlow ? slow : all.size() - slow) < MAX_CLAIMS) {
+            all.add(added.isSlow ? slow : all.size(), added);
+        }
+    }
+
+    /** Returns the claim for which the outcome must wait, or null. The first claim's transaction never waits, so no two wait for each other. */
+    @Nullable
+    Claim blockerOf(String proposer, Outcome<?> outcome, long nowNanos) {
+        TableTransaction transaction = outcome.transaction();
         for (Claim claim : claims) {
-            boolean isOwn = claim.proposer.equals(proposer);
-            if (isOwn ? reads(transaction, claim) || writes(transaction, claim) : writes(transaction, claim)) {
-                return !isOwn;
+            if (claim.hasExpired(nowNanos)) {
+                continue;
+            }
+            if (claim.isSlow ? claim.isOf(proposer, outcome.call().id()) : Watchdog.isSlow(outcome.runNanos())) {
+                return null;
+            }
+            // The quick transactions of one instance run one after another, so they share their turns.
+            boolean isShared = !claim.isSlow && claim.proposer.equals(proposer);
+            if (claim.isWrittenBy(transaction) || (isShared && claim.isServedBy(transaction))) {
+                return isShared ? null : claim;
             }
         }
-        return false;
+        return null;
     }
 
-    private static boolean reads(TableTransaction transaction, Claim claim) {
-        for (RowRead read : transaction.getReadsList()) {
-            if (read.getKey().equals(claim.key)) {
-                return true;
-            }
-        }
-        return false;
+    boolean isInForce(Claim claim, long nowNanos) {
+        return !claim.hasExpired(nowNanos) && claims.contains(claim);
     }
 
-    private static boolean writes(TableTransaction transaction, Claim claim) {
-        for (RowWrite write : transaction.getWritesList()) {
-            if (claim.span.has(write.getKey().toByteArray())) {
-                return true;
-            }
-        }
-        return false;
+    boolean hasSlowClaim() {
+        List<Claim> current = claims;
+        return !current.isEmpty() && current.getFirst().isSlow;
     }
 }

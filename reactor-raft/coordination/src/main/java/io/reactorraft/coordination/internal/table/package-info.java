@@ -16,8 +16,10 @@
  * <li>Each put reads the row that it replaces. Otherwise an old instance drops a property that a new instance has just written.
  * <li>The state machine numbers the events. Otherwise an event that is committed later overtakes an earlier one, or all transactions
  *     conflict on a counter.
- * <li>An instance lets others go first on a row where they have lost ({@code Turns}). Otherwise the leader's instance makes nearly all
- *     writes to a hot row.
+ * <li>A transaction that has lost gets a turn ({@code Turns}). Otherwise the leader's instance makes nearly all writes to a hot row, and a
+ *     slow transaction never commits.
+ * <li>Only a {@code RowReader} keeps rows for a subscriber, and only a {@code Batch} for a function. Otherwise nobody could free them when
+ *     the subscriber or the function stands still.
  * </ul>
  */
 @NullMarked

@@ -1,6 +1,7 @@
 package io.reactorraft.coordination.internal.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.reactorraft.Committed;
@@ -97,5 +98,12 @@ class RowTableTest {
         assertThat(formatOf(state.snapshot())).isEqualTo(3);
         StepVerifier.create(state.restore(Flux.fromIterable(buffers).skipLast(1)))
                 .verifyErrorMessage("the snapshot of the coordination is damaged: it should have 4 rows, and has 2");
+    }
+
+    @Test
+    void aSnapshotThatCannotFitIntoTheHeapIsRefusedWithItsCause() {
+        StateReader.requireHeapFor(64 << 20, 128 << 20);
+        assertThatThrownBy(() -> StateReader.requireHeapFor(96 << 20, 128 << 20))
+                .hasMessageContaining("heap of 128 MB cannot hold");
     }
 }

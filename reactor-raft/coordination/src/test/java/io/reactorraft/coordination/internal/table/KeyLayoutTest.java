@@ -3,6 +3,7 @@ package io.reactorraft.coordination.internal.table;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.reactorraft.coordination.proto.KeyColumn;
 import java.nio.ByteBuffer;
 import java.time.DayOfWeek;
 import java.time.Instant;
@@ -26,7 +27,7 @@ class KeyLayoutTest {
     private static final Comparator<Everything> ORDER = Comparator.comparing(Everything::text)
             .thenComparingInt(Everything::number)
             .thenComparing(Everything::day)
-            .thenComparing(key -> key.inner.id)
+            .thenComparing(key -> key.inner.id.toString())
             .thenComparing(key -> key.inner.isSet)
             .thenComparing(Everything::time)
             .thenComparing(Everything::date)
@@ -51,7 +52,7 @@ class KeyLayoutTest {
 
     @Test
     void keysSortAsTheirValuesAndComeBack() {
-        KeyLayout<Everything> layout = new KeyLayout<>(Everything.class);
+        KeyLayout<Everything> layout = new KeyLayout<>(Everything.class, KeyColumn.Type.UUID);
         Random random = new Random(1);
         Everything key = new Everything(
                 "", 0, DayOfWeek.MONDAY, new Inner(new UUID(0, 0), false), Instant.EPOCH, LocalDate.EPOCH, 0);
@@ -72,10 +73,10 @@ class KeyLayoutTest {
 
     @Test
     void theStoredFormStays() {
-        assertThat(new KeyLayout<>(Named.class).append(TABLE, new Named("aé", "")))
+        assertThat(new KeyLayout<>(Named.class, KeyColumn.Type.UUID).append(TABLE, new Named("aé", "")))
                 .asHexString()
                 .isEqualTo("52628000EA0000");
-        assertThat(new KeyLayout<>(Integer.class).append(TABLE, -2))
+        assertThat(new KeyLayout<>(Integer.class, KeyColumn.Type.UUID).append(TABLE, -2))
                 .asHexString()
                 .isEqualTo("527FFFFFFFFFFFFFFE");
     }
@@ -83,9 +84,9 @@ class KeyLayoutTest {
     @Test
     void anUnfitKeyIsNamed() {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> new KeyLayout<>(Double.class))
+                .isThrownBy(() -> new KeyLayout<>(Double.class, KeyColumn.Type.UUID))
                 .withMessageContaining("java.lang.Double");
-        KeyLayout<Named> layout = new KeyLayout<>(Named.class);
+        KeyLayout<Named> layout = new KeyLayout<>(Named.class, KeyColumn.Type.UUID);
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> layout.appendLeading(TABLE, new Object[] {1}))
                 .withMessage(
@@ -117,7 +118,9 @@ class KeyLayoutTest {
     }
 
     private static boolean continues(Class<?> earlier, Class<?> later) {
-        return KeyLayout.continues(new KeyLayout<>(earlier).columns(), new KeyLayout<>(later).columns());
+        return KeyLayout.continues(
+                new KeyLayout<>(earlier, KeyColumn.Type.UUID).columns(),
+                new KeyLayout<>(later, KeyColumn.Type.UUID).columns());
     }
 
     @Test

@@ -7,7 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.Consistency;
 import io.reactorraft.coordination.internal.replica.PartGroup;
-import io.reactorraft.coordination.internal.rules.Limits;
+import io.reactorraft.coordination.internal.threads.Workers;
+import io.reactorraft.coordination.table.Rows;
 import io.reactorraft.coordination.table.Table;
 import io.reactorraft.coordination.table.TableChange;
 import io.reactorraft.coordination.table.TableSettings;
@@ -97,8 +98,10 @@ class LiveRowsTest {
             state.restore(Flux.empty()).then(state.restore(current)).subscribe();
             return true;
         });
-        StepVerifier.create(new RowFeeds(replica, update -> {})
+        StepVerifier.create(new RowFeeds(
+                                replica, Workers.start("n1"), new ReaderBudget(_ -> Quota.MIN_BYTES), update -> {})
                         .follow(Keyspace.ROWS.all(), null)
+                        .repeat()
                         .map(news -> Keyspace.ROWS.all().in(news.rows().tree()).count()))
                 .expectNext(1)
                 .then(() -> complete(rejoin))
@@ -143,26 +146,36 @@ class LiveRowsTest {
     }
 
     @Test
-    @Tag("slow")
-    void aSubscriberThatFallsFarBehindGetsAReset() {
-        Table<Integer, String> texts = tables.table("texts", Integer.class, String.class);
-        String large = "x".repeat(Limits.MAX_VALUE_BYTES);
-        int rows = (int) (RowBacklog.MAX_BYTES / large.length()) + 1;
-        StepVerifier.create(texts.changes().map(TableChange::kind), 1)
-                .expectNext(TableChange.Kind.RESET)
-                .then(() -> complete(Flux.range(0, rows)
-                        .concatMap(key -> texts.put(key, large))
-                        .then()))
-                .thenRequest(Long.MAX_VALUE)
-                .expectNext(TableChange.Kind.SYNCED, TableChange.Kind.RESET)
-                .expectNextCount(rows)
-                .expectNext(TableChange.Kind.SYNCED)
+    void anIdOfAnotherRangeGivesAReset() {
+        Table<FlagId, Long> flags = tables.table("flags", FlagId.class, Long.class);
+        complete(flags.put(new FlagId("a", "x"), 1L).then(flags.put(new FlagId("b", "x"), 2L)));
+        String id = untilSynced(flags.within("a").changes(null)).getLast().id();
+
+        assertThat(untilSynced(flags.within("a").changes(id)))
+                .map(LiveRowsTest::brief)
+                .containsExactly("SYNCED");
+        for (Rows<?, Long> other :
+                List.of(flags.within("b"), flags, flags.within("a").from("a", "y"), numbers)) {
+            assertThat(untilSynced(other.changes(id)).getFirst().kind()).isEqualTo(TableChange.Kind.RESET);
+        }
+    }
+
+    @Test
+    void aSlowSubscriberGetsOnlyTheLatestValueOfEachRow() {
+        StepVerifier.create(numbers.changes().map(LiveRowsTest::brief), 2)
+                .expectNext("RESET", "SYNCED")
+                .then(() -> complete(numbers.put(1, 1L)
+                        .then(numbers.put(2, 1L))
+                        .then(numbers.put(1, 2L))
+                        .then(numbers.get(1))))
+                .thenRequest(2)
+                .expectNext("PUT 2=1", "PUT 1=2")
                 .thenCancel()
                 .verify(PATIENCE);
     }
 
     @Test
-    void aRemoteReaderIsSentAwayByAnInstanceWithoutALeaderOrIfItStalls() {
+    void aRemoteReaderIsSentAwayByAnInstanceWithoutALeader() {
         complete(numbers.put(1, 1L));
         VirtualTimeScheduler time = VirtualTimeScheduler.create();
         Table<Integer, Long> rows = TestTables.numbersOf(group.instance(TableSettings.DEFAULTS, time));
@@ -170,12 +183,6 @@ class LiveRowsTest {
         Disposable.Swap clock = Disposables.swap();
         Runnable passTime = () -> clock.update(Flux.interval(Duration.ofMillis(10))
                 .subscribe(tick -> time.advanceTimeBy(LiveRows.MAX_WITHOUT_LEADER)));
-        StepVerifier.create(rows.changes(null), 1)
-                .expectNextCount(1)
-                .then(passTime)
-                .expectErrorMessage("the reader has taken no row for 60 s")
-                .verify(PATIENCE);
-        clock.update(Disposables.disposed());
         StepVerifier.create(rows.changes(null))
                 .expectNextCount(3)
                 .then(group.raft::loseLeadership)

@@ -15,6 +15,7 @@ import io.reactorraft.coordination.table.Table;
 import io.reactorraft.coordination.table.TableSettings;
 import io.reactorraft.coordination.table.Tables;
 import io.reactorraft.coordination.table.TablesAdmin;
+import io.reactorraft.coordination.table.TablesStatus;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,10 +23,9 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -61,7 +61,11 @@ class ShapesAndAdminTest {
             return new LaterRows<>() {
                 @Override
                 public String decode(ByteBuffer row) {
-                    return Codec.utf8().decode(row) + " of " + later;
+                    String text = Codec.utf8().decode(row);
+                    if (text.equals("beyond " + shape)) {
+                        throw new IllegalArgumentException("it has a new constant");
+                    }
+                    return text + " of " + later;
                 }
 
                 @Override
@@ -71,6 +75,7 @@ class ShapesAndAdminTest {
 
                 @Override
                 public ByteBuffer rewrite(ByteBuffer row, String value) {
+                    decode(row.duplicate());
                     return encode(value + " over " + Codec.utf8().decode(row));
                 }
             };
@@ -130,23 +135,48 @@ class ShapesAndAdminTest {
         return tables;
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void timersAndEventsOfALaterReleaseWaitForThatReleaseButNotForEver(boolean isRolledBack) {
+    @Test
+    void timersAndEventsOfALaterReleaseWaitForThatReleaseAndHoldUpNoOtherTimer() {
         Queue<String> got = new ConcurrentLinkedQueue<>();
-        releaseWithMethods("a", true, got);
-        complete(releaseWithMethods("ab", !isRolledBack, got).execute(tx -> {
-            tx.after(Duration.ZERO, "id", "timer");
+        Tables earlier = releaseWithMethods("a", true, got);
+        int waiting = TimerQueue.MAX_AT_ONCE + 1;
+        complete(releaseWithMethods("ab", false, got).execute(tx -> {
+            IntStream.range(0, waiting).forEach(i -> tx.after(Duration.ZERO, "new/" + i, "timer"));
             tx.emit("event");
         }));
-        if (isRolledBack) {
-            group.raft.advanceTime(Duties.WAIT_FOR_LATER_RELEASE);
-        }
-        group.awaitStatus(status -> status.timers().size() + status.events().size() == 0);
-        assertThat(got)
-                .containsOnly(
-                        isRolledBack ? "a got timer of ab" : "ab got timer",
-                        isRolledBack ? "a got event of ab" : "ab got event");
+        group.raft.advanceTime(Duration.ofDays(1));
+        complete(earlier.execute(tx -> tx.after(Duration.ZERO, "old", "own")));
+        TablesStatus status = group.awaitStatus(now -> now.timers().size() == waiting);
+        assertThat(got).containsOnly("a got own");
+        assertThat(status.timers().troubles()).hasSize(1);
+        assertThat(status.events().troubles()).hasSize(1);
+
+        releaseWithMethods("ab", true, got);
+        group.awaitStatus(now -> now.timers().size() + now.events().size() == 0);
+        assertThat(got).containsOnly("a got own", "ab got timer", "ab got event");
+    }
+
+    @Test
+    void aRowThatARollbackCannotReadIsNamedAndCanBeRepaired() {
+        complete(release("a").verify().then(textsOf(release("ab")).put(7, "beyond a")));
+        Tables rolledBack = release("a");
+        complete(rolledBack.verify());
+        assertThat(await(rolledBack.admin().status()).unreadableRows())
+                .singleElement()
+                .satisfies(row -> {
+                    assertThat(row.table()).isEqualTo("texts");
+                    assertThat(row.key()).containsExactly("7");
+                });
+        refused(textsOf(rolledBack).put(7, "blind"), ShapeException.class, "cannot rewrite");
+
+        complete(rolledBack
+                .admin()
+                .put(
+                        "texts",
+                        List.of(new TablesAdmin.StoredRow(
+                                List.of("7"), Codec.utf8().encode("repaired")))));
+        assertThat(await(textsOf(rolledBack).get(7))).isEqualTo("repaired");
+        assertThat(await(rolledBack.admin().status()).unreadableRows()).isEmpty();
     }
 
     @Test

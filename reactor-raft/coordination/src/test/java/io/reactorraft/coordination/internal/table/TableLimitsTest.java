@@ -98,13 +98,16 @@ class TableLimitsTest {
         complete(rows.put("a", "x".repeat(9_000)));
         refused(
                 rows.put("b", "x".repeat(1_000)),
-                RaftException.Rejected.class,
+                RaftException.Overloaded.class,
                 "the tables are full: their quota is 10000 bytes");
+        assertThat(await(small.admin().status()).isFull()).isTrue();
         complete(texts.put("b", "x".repeat(5_000))); // by an instance with a higher quota
         complete(rows.put("a", "y".repeat(9_000)));
         complete(group.coordination.map("other", Codec.utf8()).put("a", "x".repeat(20_000)));
         assertThat(await(rows.remove("a"))).isTrue();
         complete(rows.put("c", "x".repeat(1_000)));
+        group.skip(Quota.ALARM_TIME);
+        assertThat(await(small.admin().status()).isFull()).isFalse();
     }
 
     /** Starts a transaction that writes, and then ignores interrupts until the test releases it. */
@@ -193,12 +196,12 @@ class TableLimitsTest {
     @Test
     void stuckFunctionsAndWaitingCallsAreBounded() {
         List<CompletableFuture<Void>> calls = new ArrayList<>();
-        for (int i = 0; i < Committer.MAX_SET_ASIDE; i++) {
+        for (int i = 0; i < Watchdog.MAX_SET_ASIDE; i++) {
             calls.add(stuck(i));
-            group.skip(Committer.SLOW);
+            group.skip(Watchdog.SLOW);
         }
-        Disposable waiting = Flux.range(0, Committer.MAX_WAITING)
-                .flatMap(i -> numbers.put(-1, 0L).onErrorComplete(), Committer.MAX_WAITING)
+        Disposable waiting = Flux.range(0, CallQueue.MAX_WAITING)
+                .flatMap(i -> numbers.put(-1, 0L).onErrorComplete(), CallQueue.MAX_WAITING)
                 .subscribe();
         refused(numbers.put(-1, 0L), RaftException.Overloaded.class, "10000 transactions wait");
         waiting.dispose();

@@ -2,9 +2,13 @@ package io.reactorraft.coordination.internal.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.reactorraft.Consistency;
 import io.reactorraft.RaftNode;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.coordination.internal.replica.PartGroup;
+import io.reactorraft.coordination.internal.rules.Rules;
+import io.reactorraft.coordination.internal.state.CoordinationState;
+import io.reactorraft.coordination.internal.store.SortedTree;
 import io.reactorraft.coordination.internal.threads.CancelThreads;
 import io.reactorraft.coordination.internal.threads.FunctionThreads;
 import io.reactorraft.coordination.internal.threads.Workers;
@@ -13,6 +17,7 @@ import io.reactorraft.coordination.table.TableSettings;
 import io.reactorraft.coordination.table.Tables;
 import io.reactorraft.coordination.table.TablesStatus;
 import io.reactorraft.testkit.TestRaft;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
@@ -29,13 +34,22 @@ final class TestTables implements AutoCloseable {
 
     private final AtomicLong skippedNanos = new AtomicLong();
 
-    final TestRaft raft = new TestRaft().part("coordination", Coordination::state);
-    final RaftNode<Void, Void> node = raft.node();
-    final Coordination coordination = Coordination.of(node);
-    final Tables tables = instance(TableSettings.DEFAULTS);
-    final Table<Integer, Long> numbers = numbersOf(tables);
+    final TestRaft raft;
+    final RaftNode<Void, Void> node;
+    final Coordination coordination;
+    final Tables tables;
+    final Table<Integer, Long> numbers;
 
     TestTables() {
+        this(Rules.LATEST_VERSION);
+    }
+
+    TestTables(int latestRules) {
+        raft = new TestRaft().part("coordination", () -> new CoordinationState(latestRules));
+        node = raft.node();
+        coordination = Coordination.of(node);
+        tables = instance(TableSettings.DEFAULTS);
+        numbers = numbersOf(tables);
         node.start().then(node.ready()).block(PATIENCE);
     }
 
@@ -69,13 +83,30 @@ final class TestTables implements AutoCloseable {
                         functions,
                         coordination::leadership,
                         settings,
-                        TableHost.NONE)
+                        TableHost.NONE,
+                        Long.MAX_VALUE)
                 .start();
     }
 
     /** Moves the clock of deadlines. */
     void skip(Duration time) {
         skippedNanos.addAndGet(time.toNanos());
+    }
+
+    /** Returns the rows of this moment, without keeping them. */
+    WeakReference<SortedTree> currentRows() {
+        return await(new PartGroup(node)
+                .read(
+                        Consistency.LINEARIZABLE,
+                        state -> new WeakReference<>(state.rows().snapshot().tree())));
+    }
+
+    static void awaitCollection(WeakReference<?> unused) {
+        await(Flux.interval(Duration.ZERO, Duration.ofMillis(200), Schedulers.boundedElastic())
+                .onBackpressureDrop()
+                .doOnNext(_ -> System.gc())
+                .filter(_ -> unused.refersTo(null))
+                .next());
     }
 
     TablesStatus status() {

@@ -7,6 +7,7 @@ import static io.reactorraft.coordination.internal.table.TestTables.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.Codec;
+import io.reactorraft.Consistency;
 import io.reactorraft.RaftException;
 import io.reactorraft.coordination.internal.replica.TableLog;
 import io.reactorraft.coordination.table.Row;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AutoClose;
@@ -26,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
+import reactor.core.scheduler.Schedulers;
 import reactor.test.StepVerifier;
 
 /** What a caller of a transaction can rely on. The simulation checks serializability under faults. */
@@ -86,6 +89,7 @@ class TransactionsTest {
         CompletableFuture<Void> changed = new CompletableFuture<>();
         Sinks.Empty<Void> hasRead = Sinks.empty();
         hasRead.asMono()
+                .publishOn(Schedulers.parallel())
                 .then(other.execute(change))
                 .subscribe(null, changed::completeExceptionally, () -> changed.complete(null));
         complete(group.instanceThatMayBlock().execute(tx -> {
@@ -144,6 +148,35 @@ class TransactionsTest {
         refused(tables.execute(tx -> numbers.put(1, 1L)), IllegalStateException.class, "as in tx.put(table, key, row)");
         Mono<Long> read = numbers.get(1);
         refused(tables.transact(tx -> read.block()), IllegalStateException.class, "blocking");
+        Mono<Void> write = numbers.put(1, 1L);
+        refused(
+                tables.execute(tx -> write.toFuture().getNow(null)),
+                CompletionException.class,
+                "as in tx.put(table, key, row)");
+        StepVerifier.create(numbers.get(1)).expectComplete().verify(PATIENCE);
+    }
+
+    @Test
+    void anotherThreadFailsTheTransactionEvenIfNobodySeesItsException() {
+        refused(
+                group.instanceThatMayBlock().execute(tx -> {
+                    tx.put(numbers, 1, 1L);
+                    CompletableFuture.runAsync(() -> tx.put(numbers, 2, 2L))
+                            .exceptionally(_ -> null)
+                            .join();
+                }),
+                IllegalStateException.class,
+                "use no parallel stream");
+        assertThat(await(numbers.list().count())).isZero();
+    }
+
+    @Test
+    void aStaleReadNeedsNoLeader() {
+        complete(numbers.put(1, 7L).then(numbers.get(1)));
+        group.raft.loseLeadership();
+        assertThat(await(tables.<Long>read(
+                        Consistency.STALE, view -> view.get(numbers, 1).orElseThrow())))
+                .isEqualTo(7);
     }
 
     @Test
