@@ -103,16 +103,21 @@ class TablesRolloutTest {
     @MethodSource("upgrades")
     void anUpgradeOfTheLibrariesAndItsRollbackLoseNothing(String mode, int boot) {
         Release old = compile(1, Map.of(), ReleasedLibraries.latest().onBoot(boot), directory);
+        // As the changelog says, the upgrade adds the caller and keeps the key.
+        Release upgraded =
+                compile(1, Map.of("once(tenant, id,", "once(tenant, tenant + \"/\" + id,"), Build.TODAY, directory);
         try (Places places = mode.equals("database") ? Places.inDatabase(directory) : Places.fixed(directory);
                 FlagServers servers = new FlagServers(places)) {
             servers.startAll(old);
             try (Tenant tenant = new Tenant("north", servers)) {
                 check(servers, List.of(tenant));
-                for (Release next : List.of(release(1), old)) {
+                for (Release next : List.of(upgraded, old)) {
                     for (int place = 0; place < places.size(); place++) {
                         servers.replace(place, next);
                         if (place == 0) { // each build leads the other
                             servers.at(0).lead();
+                            assertARetryTakesEffectOnce(servers.at(0), servers.at(1));
+                            assertARetryTakesEffectOnce(servers.at(1), servers.at(0));
                         }
                         check(servers, List.of(tenant));
                     }
@@ -182,9 +187,21 @@ class TablesRolloutTest {
         }
     }
 
-    /** A busy machine may be between two leaders. */
-    private static Answer answered(Server server, String path) {
+    private static void assertARetryTakesEffectOnce(Server first, Server retried) {
         String key = UUID.randomUUID().toString();
+        String quota = "/tenants/retry/quotas/" + key;
+        assertThat(answered(first, quota + "?limit=10").status()).isEqualTo(200);
+        assertThat(answered(first, quota + "/use?amount=3", key).body()).isEqualTo("7");
+        assertThat(answered(retried, quota + "/use?amount=3", key).body()).isEqualTo("7");
+        assertThat(answered(retried, quota + "/use?amount=4", key).status()).isEqualTo(409);
+    }
+
+    private static Answer answered(Server server, String path) {
+        return answered(server, path, UUID.randomUUID().toString());
+    }
+
+    /** A busy machine may be between two leaders. */
+    private static Answer answered(Server server, String path, String key) {
         Answer[] answer = new Answer[1];
         Instance.await("an answer to " + path, () -> {
             answer[0] = server.post(path, "", "Idempotency-Key", key).join();

@@ -8,7 +8,8 @@ import reactor.core.publisher.Flux;
  *
  * <p>The methods that narrow the range take a whole key, or the leading components of a record. With the key
  * {@code record Visit(String tenant, Instant time, UUID id)}, {@code visits.within("acme").from("acme", noon)} has the visits of one
- * tenant since noon. They throw an {@link IllegalArgumentException} if the values do not fit the key's components.
+ * tenant since noon. They throw an {@link IllegalArgumentException} if the values do not fit the key's components, or do not
+ * repeat those that were given to {@link #within}.
  */
 public interface Rows<K, V> {
 
@@ -24,7 +25,10 @@ public interface Rows<K, V> {
     /** Returns the rows ahead of all keys that begin with these components. */
     Rows<K, V> before(Object... components);
 
-    /** Emits the rows of one moment in the order of their keys. The read is linearizable, and rows are decoded on demand. */
+    /**
+     * Emits the rows of one moment in the order of their keys. The read is linearizable, and rows are decoded on demand. A subscriber that
+     * stands still keeps old rows in the heap, so it fails with {@link io.reactorraft.RaftException.Overloaded} if all readers keep too much.
+     */
     Flux<Row<K, V>> list();
 
     /** Like {@link #list}, but only up to so many rows. */
@@ -47,9 +51,9 @@ public interface Rows<K, V> {
      * has changed since, and otherwise with a reset.
      *
      * <p>The stream fails with a {@link io.reactorraft.RaftException} once this instance has had no leader for ten seconds, so that the
-     * reader resumes on another instance instead of showing old rows. It also fails if the reader takes none of the first rows for a minute.
+     * reader resumes on another instance instead of showing old rows.
      *
-     * @param lastId the latest {@link TableChange#id} that the reader got for the same range from any instance, or null
+     * @param lastId the latest {@link TableChange#id} that the reader got from any instance, or null. That of another range gives a reset
      */
     Flux<TableChange<K, V>> changes(@Nullable String lastId);
 }

@@ -15,7 +15,7 @@ import java.util.function.Function;
  */
 public record TableSettings(Function<Class<?>, Codec<?>> codecs, long quotaBytes, Duration idempotencyWindow) {
 
-    /** The quota is a quarter of the smallest heap among the members, and at least 64 MiB. Once it has grown, it never shrinks. */
+    /** The quota is a quarter of the smallest heap among the members, and at least 64 MiB. It never shrinks, except to 64 MiB beside a member of release 0.8. */
     public static final long QUOTA_BY_HEAPS = -1;
 
     /** {@link #QUOTA_BY_HEAPS}, a window of an hour, and codecs only for {@code String} and {@code Long}. */

@@ -27,15 +27,15 @@ import reactor.core.publisher.Mono;
  * numbers, and it may change with every release. Transactions are strictly serializable.
  *
  * <p><b>A function runs again if another transaction has changed what it read.</b> So it must have no effect but through its {@link Tx}.
- * It runs on a thread of the library, and must not block. Other transactions overtake a function that takes more than 100 ms, and after
- * ten seconds it is interrupted and its call fails.
+ * It runs on a thread of the library, and must not block. Other transactions overtake a function that takes more than 100 ms, until it has
+ * lost twice and gets its turn. A run of ten seconds is interrupted, and its call fails.
  *
  * <p>Publishers signal on threads that must not block. Apart from the function's own exception, they fail with:
  *
  * <ul>
- *   <li>{@link RaftException.Rejected} if a key, a row or the transaction is too large, or if the tables are full. Nothing has changed.
+ *   <li>{@link RaftException.Rejected} if a key, a row or the transaction is too large. Nothing has changed.
  *   <li>{@link RaftException.NotLeader} or {@link RaftException.Overloaded} if the transaction could not be committed within ten seconds,
- *       or too many transactions wait. Nothing has changed.
+ *       too many transactions wait, or the tables are full. Nothing has changed.
  *   <li>{@link RaftException.OutcomeUnknown} if the group was lost for ten seconds after the transaction was sent. Repeat such a request
  *       only if it uses {@link #once}. An ordinary change of leader causes no error.
  *   <li>{@link ShapeException} if this release cannot read or rewrite a row without losing data.
@@ -48,7 +48,7 @@ public interface Tables {
      *
      * @param name up to 128 letters, digits, dots, hyphens and underscores
      * @param keyType {@code String}, {@code Integer}, {@code Long}, {@code Boolean}, {@code UUID}, {@code Instant}, {@code LocalDate}, an
-     *     enum, or a record of these. Keys sort as their values do, and a record sorts by its components, from the first to the last
+     *     enum, or a record of these. Keys sort as their values do, UUIDs as their text, and a record by its components, from the first to the last
      * @throws IllegalArgumentException if a type cannot be stored, or the name is in use with other types
      */
     <K, V> Table<K, V> table(String name, Class<K> keyType, Class<V> rowType);
@@ -103,7 +103,8 @@ public interface Tables {
 
     /**
      * Declares that this release no longer uses a table, or the timers or events with this {@link StoredName}. Without it, a release that
-     * omits them while it adds others is refused, because a changed name would leave stored data behind. Nothing is deleted.
+     * omits them while it adds others is refused, because a changed name would leave stored data behind. The rows of a table stay.
+     * The timers and events are dropped when they are due. Call this before {@link #verify}.
      */
     void retire(String name);
 
@@ -112,17 +113,17 @@ public interface Tables {
      * calls the method in the transaction that deletes the due timer, so its writes take effect exactly once. If it throws, the timer is
      * tried again after a pause that grows from a second to a minute, and other timers continue.
      *
-     * <p>A stored timer names its payload by the simple name of the class. So keep a class until its last timer has run.
+     * <p>A stored timer names its payload by the {@link StoredName} of the class. So keep a class until its last timer has run.
      *
-     * @throws IllegalArgumentException if the type cannot be stored, or a class of that simple name has a method already
+     * @throws IllegalArgumentException if the type cannot be stored, or a class of that stored name has a method already
      */
     <T> void onTimer(Class<T> payloadType, BiConsumer<? super T, ? super Tx> method);
 
     /**
      * Sets the method for the {@linkplain Tx#emit events} of this class, or of a subtype if the type is sealed. One instance passes all
      * events on, one at a time, in the order of their commits, and at least once. An event counts as delivered when the publisher
-     * completes. If that fails or takes a minute, the event is tried again after a pause that grows from a second to a minute, and later
-     * events wait. A method that still blocks by then is not interrupted.
+     * completes. If that fails or takes ten minutes, the event is tried again after a pause that grows from a second to a minute, and later
+     * events wait. The method itself may block for any time, and this instance does not call it again for that event meanwhile.
      *
      * @param method gets the event and its id, by which a receiver can recognize a repetition. It may block
      * @throws IllegalArgumentException as {@link #onTimer}
@@ -132,7 +133,7 @@ public interface Tables {
     /**
      * Compares the classes of all declared rows, timers and events with those that the group has recorded, and records new ones that can read all rows. Call this
      * before the instance takes requests, as the Spring Boot starter does, so that an unfit release fails at its start. Each use of a table
-     * compares the classes, too.
+     * compares the classes, too. All tables and methods must be declared by now, since a missing one counts as {@linkplain #retire omitted}.
      *
      * <p>The first use of tables in a group needs an answer from every member, and fails with {@link RaftException.Overloaded} until then.
      */

@@ -38,7 +38,7 @@ public record TablesStatus(
      *
      * @param due how many of them should have run by now, which includes every event
      * @param delay how long the first of those has been due; zero if none is
-     * @param failing how many of them failed at their latest attempt
+     * @param failing how many of them failed at their latest attempt. In nearly full tables, only the first 100 timers count
      * @param troubles the first 100 that are failing, and those at the head of their queue that have been due for a minute
      */
     public record Backlog(int size, int due, Duration delay, int failing, List<Trouble> troubles) {}

@@ -5,7 +5,6 @@ import io.reactorraft.RaftException;
 import io.reactorraft.coordination.internal.state.RowSnapshot;
 import io.reactorraft.coordination.internal.store.SortedTree;
 import io.reactorraft.coordination.internal.store.StoreView;
-import io.reactorraft.coordination.proto.StoredMessage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -15,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -184,8 +184,8 @@ final class TimerQueue {
         List<StoreView.Entry> paused = all.in(rows.snapshot().tree())
                 .descending()
                 .takeWhile(timer -> Stored.isOfWrongClock(Timers.dueMillisOf(name, timer), rows.now()))
-                .filter(timer -> Timers.find(rows, Timers.idOf(name, timer)) instanceof StoredMessage found
-                        && found.getFailures() > 0)
+                .filter(timer -> Stream.ofNullable(Timers.find(rows, Timers.idOf(name, timer)))
+                        .anyMatch(found -> found.getFailures() > 0))
                 .toList();
         return Flux.fromIterable(paused)
                 .flatMap(

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Mono;
 
 /** What release 0.8 could not hold or read waits until no member runs it. */
-class MixedMembersTest {
+class OlderMemberTest {
 
     private static final UUID LOW = new UUID(1, 1);
     private static final UUID HIGH = new UUID(-1, 1);
