@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.Codec;
+import io.reactorraft.coordination.table.RowCodec;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.URL;
@@ -36,6 +37,9 @@ class GeneratedTypesTest {
                 Object value =
                         loader.loadClass("Types").getMethod("value" + number).invoke(null);
                 String declaration = declaration(generated, number);
+                if (importAgain(format, value) instanceof String fault) {
+                    faults.add("ROW " + fault + ": " + declaration);
+                }
                 for (JsonCodec.Use use : JsonCodec.Use.values()) {
                     ByteBuffer json;
                     try {
@@ -71,6 +75,27 @@ class GeneratedTypesTest {
                     : "reads " + copy + " for " + UTF_8.decode(json.duplicate());
         } catch (IllegalArgumentException refusal) {
             return refusal.getMessage();
+        }
+    }
+
+    /** The blank gives the export another layout, so that it is checked like any other input. */
+    @SuppressWarnings("unchecked") // the codec is made for the value's class
+    private static @Nullable String importAgain(StoredFormat format, Object value) {
+        RowCodec<Object> codec;
+        String export;
+        try {
+            codec = (RowCodec<Object>) format.rowCodec(value.getClass());
+            export = UTF_8.decode(codec.encode(value)).toString();
+        } catch (IllegalArgumentException _) {
+            return null; // no table has such a row
+        }
+        try {
+            Object copy = codec.decodeInput(UTF_8.encode(" " + export));
+            return codec.properties(codec.encodeCanonical(copy)).equals(codec.properties(codec.encodeCanonical(value)))
+                    ? null
+                    : "imports " + copy + " for " + export;
+        } catch (IllegalArgumentException refusal) {
+            return refusal.getMessage() + " for " + export;
         }
     }
 
