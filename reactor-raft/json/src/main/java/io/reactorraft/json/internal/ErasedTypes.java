@@ -81,7 +81,7 @@ final class ErasedTypes {
     static boolean isPlain(Type type, JsonTypes types) {
         Class<?> raw = types.classOf(type);
         Type key = types.keyOf(type);
-        return raw == List.class || raw == Collection.class || raw == Map.class
+        return (raw == List.class || raw == Collection.class || raw == Map.class)
                 ? (key == null || types.classOf(key) == String.class)
                         && types.parameters(type).stream().allMatch(each -> isPlain(each, types))
                 : List.of(String.class, Boolean.class, Integer.class, Double.class, Object.class)

@@ -48,6 +48,7 @@ final class ExactNodes extends JsonNodeFactory {
     }
 
     @Override
+    @SuppressWarnings("BigDecimalEquals") // the scale must be kept
     public ValueNode numberNode(BigDecimal number) {
         double near = number.doubleValue();
         return Double.isFinite(near) && BigDecimal.valueOf(near).equals(number)

@@ -218,10 +218,8 @@ final class GuardedReaders extends ValueDeserializerModifier {
                 return super.deserialize(json, context);
             }
             String text = json.getString();
-            if (type == Instant.class && isInput(context) && InputTimes.parse(text) instanceof Instant meant) {
-                return meant;
-            }
-            return whole(text, type, super.deserialize(json, context), context, zone);
+            Instant meant = type == Instant.class && isInput(context) ? InputTimes.parse(text) : null;
+            return meant != null ? meant : whole(text, type, super.deserialize(json, context), context, zone);
         }
     }
 

@@ -39,23 +39,29 @@ record RequestTrees(JsonSchema own) {
     private Map<String, @Nullable Object> properties(@Nullable Object number, @Nullable Object value, int depth) {
         Place place = depth < MAX_DEPTH ? Place.of(own, number, value) : Place.of(own, null, null);
         Map<String, @Nullable Object> all = new HashMap<>();
-        if (value instanceof Map<?, ?> object && place.node().containsKey(JsonSchema.PROPERTIES)) {
-            Map<Object, @Nullable Object> rest = new LinkedHashMap<>(object);
-            rest.keySet().removeIf(place::isUnknown);
-            for (String name : place.names()) {
-                rest.remove(name);
-                properties(place.child(name), object.get(name), depth + 1)
-                        .forEach((path, part) -> all.put(place.step(name) + path, part));
+        switch (value) {
+            case Map<?, ?> object
+            when place.node().containsKey(JsonSchema.PROPERTIES) -> {
+                Map<Object, @Nullable Object> rest = new LinkedHashMap<>(object);
+                rest.keySet().removeIf(place::isUnknown);
+                for (String name : place.names()) {
+                    rest.remove(name);
+                    properties(place.child(name), object.get(name), depth + 1)
+                            .forEach((path, part) -> all.put(place.step(name) + path, part));
+                }
+                all.put("", rest); // the type id, and what an any-setter takes
             }
-            all.put("", rest); // the type id, and what an any-setter takes
-        } else if (value instanceof Map<?, ?> map && place.isMap()) {
-            all.put("", List.copyOf(map.keySet()));
-            all.putAll(ofElements(place.child(""), map.values(), true, depth));
-        } else if (value instanceof List<?> elements && place.element() != null) {
-            all.put("", elements.size());
-            all.putAll(ofElements(place.element(), elements, !place.node().containsKey(JsonSchema.SET), depth));
-        } else {
-            all.put("", value);
+            case Map<?, ?> map
+            when place.isMap() -> {
+                all.put("", List.copyOf(map.keySet()));
+                all.putAll(ofElements(place.child(""), map.values(), true, depth));
+            }
+            case List<?> elements
+            when place.element() != null -> {
+                all.put("", elements.size());
+                all.putAll(ofElements(place.element(), elements, !place.node().containsKey(JsonSchema.SET), depth));
+            }
+            case null, default -> all.put("", value);
         }
         return all;
     }

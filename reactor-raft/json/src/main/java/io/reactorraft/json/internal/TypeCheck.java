@@ -121,9 +121,8 @@ final class TypeCheck {
 
     private void checkClass(Type type, Class<?> raw, String path) {
         Reading reading = requireReader(type, path, () -> checkProperties(declared(type), path));
-        if (isRow
-                && types.annotation(type, JsonDeserialize.class) == null
-                && ValueClasses.obstacle(reading, types) instanceof String why) {
+        String why = isRow ? ValueClasses.obstacle(reading, types) : null;
+        if (why != null && types.annotation(type, JsonDeserialize.class) == null) {
             throw refusal(path, why);
         }
         boolean hasTypeId = types.hasTypeId(type);

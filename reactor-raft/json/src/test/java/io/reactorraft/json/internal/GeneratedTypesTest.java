@@ -37,8 +37,9 @@ class GeneratedTypesTest {
                 Object value =
                         loader.loadClass("Types").getMethod("value" + number).invoke(null);
                 String declaration = declaration(generated, number);
-                if (importAgain(format, value) instanceof String fault) {
-                    faults.add("ROW " + fault + ": " + declaration);
+                String ofImport = importAgain(format, value);
+                if (ofImport != null) {
+                    faults.add("ROW " + ofImport + ": " + declaration);
                 }
                 for (JsonCodec.Use use : JsonCodec.Use.values()) {
                     ByteBuffer json;

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 class InputCheckTest {
     private static final Instant NOON = Instant.parse("2027-01-08T12:00:00Z");
 
-    record Lot(String seller, String title, long price) {}
+    record Lot(@Nullable String seller, String title, long price) {}
 
     @SuppressWarnings("unchecked") // the codec is made for that class
     private static <T> RowCodec<T> codec(Class<T> type) {
