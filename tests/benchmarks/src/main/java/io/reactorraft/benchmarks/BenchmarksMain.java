@@ -7,6 +7,8 @@ import io.reactorraft.benchmarks.compare.JoinCommand;
 import io.reactorraft.benchmarks.compare.ShardsCommand;
 import io.reactorraft.benchmarks.compare.SnapshotCommand;
 import io.reactorraft.benchmarks.database.DatabaseCommand;
+import io.reactorraft.benchmarks.database.ReadersCommand;
+import io.reactorraft.benchmarks.database.SlowTransactionsCommand;
 import io.reactorraft.benchmarks.database.TablesCommand;
 import io.reactorraft.benchmarks.load.BenchmarkException;
 import java.io.PrintStream;
@@ -49,6 +51,8 @@ public final class BenchmarksMain {
         line.addSubcommand(new InterfacesCommand(out, progress));
         line.addSubcommand(new DatabaseCommand(out));
         line.addSubcommand(new TablesCommand(out));
+        line.addSubcommand(new SlowTransactionsCommand(out));
+        line.addSubcommand(new ReadersCommand(out));
         line.addSubcommand(new NodeCommand());
         line.setCaseInsensitiveEnumValuesAllowed(true);
         line.setExecutionExceptionHandler((failure, command, parsed) -> {

@@ -46,7 +46,7 @@
  *     other. {@code compare disk} does so because RocksDB continues to compact long after the writes.
  * <li>Beside {@code spring-jdbc}, Reactor Raft has fixed members. So its figures do not include the renewal of a lease
  *     in a database.
- * <li>{@code tables} fails unless the rows contain every acknowledged write.
+ * <li>{@code tables}, {@code tables-slow} and {@code tables-readers} fail unless the rows contain every acknowledged write.
  * </ul>
  *
  * <p>The mapped log has three costs beside a plain file. Each fsync write-protects the page of the next header, so

@@ -1,31 +1,25 @@
 package io.reactorraft.benchmarks.database;
 
+import static io.reactorraft.benchmarks.database.TablesGroup.ask;
+
 import io.reactorraft.benchmarks.load.BenchmarkException;
-import io.reactorraft.benchmarks.processes.JavaCommand;
-import io.reactorraft.benchmarks.processes.NodeProcess;
-import io.reactorraft.benchmarks.processes.RunDirectory;
 import io.reactorraft.benchmarks.processes.RunScope;
 import io.reactorraft.harness.DatabaseServer;
-import io.reactorraft.harness.Java;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.net.ServerSocket;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.EnumSet;
-import java.util.List;
 import java.util.LongSummaryStatistics;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.function.IntFunction;
-import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 import org.postgresql.ds.PGSimpleDataSource;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -35,7 +29,7 @@ import picocli.CommandLine.Parameters;
 @Command(name = "tables", mixinStandardHelpOptions = true, description = "Measures tables beside PostgreSQL.")
 public final class TablesCommand implements Callable<Integer> {
 
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final long QUOTA_BYTES = 256L << 20;
     private static final int MANY = 64;
     private static final int FEW_ROWS = 1_000;
     private static final int ROWS = 100_000;
@@ -67,10 +61,8 @@ public final class TablesCommand implements Callable<Integer> {
     private Set<Measurement> measurements = EnumSet.allOf(Measurement.class);
 
     private final PGSimpleDataSource database = new PGSimpleDataSource();
-    private final List<NodeProcess> members = new ArrayList<>();
-    private final List<String> addresses = new ArrayList<>();
     private final PrintStream out;
-    private Path folder = Path.of("");
+    private @Nullable TablesGroup group;
     private long acknowledged;
     private double rateWithFewRows;
     private boolean hasAMillion;
@@ -82,22 +74,18 @@ public final class TablesCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException, SQLException {
         try (RunScope scope = new RunScope()) {
-            RunDirectory directory = RunDirectory.create(Path.of(System.getProperty("java.io.tmpdir")), false);
-            folder = directory.path();
-            scope.atEnd(directory::end);
-            DatabaseServer server = DatabaseServer.postgres(folder);
+            group = TablesGroup.start(scope, heapMebibytes, QUOTA_BYTES);
+            DatabaseServer server = DatabaseServer.postgres(group.folder());
             scope.atEnd(server::close);
-            scope.atEnd(() -> members.forEach(NodeProcess::kill));
             prepare(server);
-            startMembers();
             measure();
-            long total = ask(members.getLast(), "total");
-            if (total != acknowledged) {
-                throw new BenchmarkException(acknowledged + " deposits were acknowledged, and the rows have " + total);
-            }
-            out.printf("the rows have all %d acknowledged deposits%n", total);
+            group.requireDeposits(acknowledged, out);
         }
         return 0;
+    }
+
+    private TablesGroup group() {
+        return Objects.requireNonNull(group);
     }
 
     private void prepare(DatabaseServer server) throws SQLException {
@@ -112,42 +100,18 @@ public final class TablesCommand implements Callable<Integer> {
         }
     }
 
-    private void startMembers() throws IOException, InterruptedException {
-        for (int i = 0; i < 3; i++) {
-            try (ServerSocket free = new ServerSocket(0)) {
-                addresses.add("n" + i + "=127.0.0.1:" + free.getLocalPort());
-            }
-        }
-        IntStream.range(0, 3).forEach(i -> members.add(start("n" + i)));
-        for (NodeProcess member : members) {
-            member.await("ready", PATIENCE);
-        }
-    }
-
-    private NodeProcess start(String id) {
-        List<String> command = JavaCommand.withHeap(heapMebibytes);
-        command.addAll(List.of(
-                "-cp",
-                Java.classPath(),
-                TablesMember.class.getName(),
-                id,
-                folder.resolve(id).toString()));
-        command.addAll(addresses);
-        return NodeProcess.start(id, command, folder.resolve(id + ".log"));
-    }
-
     private void measure() throws InterruptedException {
-        ask(members.getFirst(), "fill 0 " + FEW_ROWS);
+        ask(group().first(), "fill 0 " + FEW_ROWS);
         load("write", MANY, warmSeconds, FEW_ROWS);
         rateWithFewRows = writeRate(FEW_ROWS);
         out.printf("1,000 rows: %.0f writes a second%n", rateWithFewRows);
-        ask(members.getFirst(), "fill " + FEW_ROWS + " " + ROWS);
+        ask(group().first(), "fill " + FEW_ROWS + " " + ROWS);
         for (Measurement measurement : EnumSet.copyOf(measurements)) {
             switch (measurement) {
                 case HOT -> compare("write", MANY, 1);
                 case WRITES -> {
                     compare("write", MANY, ROWS);
-                    compare("write", members.size(), ROWS);
+                    compare("write", TablesGroup.SIZE, ROWS);
                 }
                 case READS -> compare("read", MANY, ROWS);
                 case WATCHERS -> watchers();
@@ -158,24 +122,10 @@ public final class TablesCommand implements Callable<Integer> {
         }
     }
 
-    private static long ask(NodeProcess member, String command) throws InterruptedException {
-        member.send(command);
-        return Long.parseLong(member.await("done", PATIENCE));
-    }
-
-    private long[] askAll(IntFunction<String> command) throws InterruptedException {
-        IntStream.range(0, members.size()).forEach(i -> members.get(i).send(command.apply(i)));
-        long[] answers = new long[members.size()];
-        for (int i = 0; i < answers.length; i++) {
-            answers[i] = Long.parseLong(members.get(i).await("done", PATIENCE));
-        }
-        return answers;
-    }
-
     /** Returns the calls of each member. */
     private LongSummaryStatistics load(String kind, int callers, int length, int rows) throws InterruptedException {
-        LongSummaryStatistics calls = LongStream.of(
-                        askAll(i -> kind + " " + (callers + i) / members.size() + " " + length + " " + rows))
+        LongSummaryStatistics calls = LongStream.of(group().askAll(
+                                i -> kind + " " + (callers + i) / TablesGroup.SIZE + " " + length + " " + rows + " 0"))
                 .summaryStatistics();
         acknowledged += kind.equals("write") ? calls.getSum() : 0;
         return calls;
@@ -224,9 +174,9 @@ public final class TablesCommand implements Callable<Integer> {
         double with = 0;
         long heard = 0;
         for (int turn = 0; turn < 4; turn++) {
-            askAll(i -> "watch " + i * WATCHERS / 3 + " " + (i + 1) * WATCHERS / 3);
+            group().askAll(i -> "watch " + i * WATCHERS / 3 + " " + (i + 1) * WATCHERS / 3);
             double watched = writeRate(ROWS);
-            heard += LongStream.of(askAll(i -> "unwatch")).sum();
+            heard += LongStream.of(group().askAll(i -> "unwatch")).sum();
             with += turn == 0 ? 0 : watched;
             without += turn == 0 ? 0 : writeRate(ROWS);
         }
@@ -234,16 +184,16 @@ public final class TablesCommand implements Callable<Integer> {
     }
 
     private void timers() throws InterruptedException {
-        long millisLeft = ask(members.getFirst(), "timers " + ROWS + " 10");
+        long millisLeft = ask(group().first(), "timers " + ROWS + " 10");
         if (millisLeft < 0) {
             throw new BenchmarkException("the timers were due before all of them were set");
         }
         Thread.sleep(millisLeft);
         long began = System.nanoTime();
-        members.getFirst().send("await-timers");
+        group().first().send("await-timers");
         long writes = 0;
-        while (members.getFirst().poll("done", Duration.ZERO) == null) {
-            writes += ask(members.getLast(), "write 8 1 " + ROWS);
+        while (group().first().poll("done", Duration.ZERO) == null) {
+            writes += ask(group().last(), "write 8 1 " + ROWS + " 0");
         }
         double took = (System.nanoTime() - began) / 1e9;
         acknowledged += ROWS + writes;
@@ -257,7 +207,7 @@ public final class TablesCommand implements Callable<Integer> {
         if (!hasAMillion) {
             hasAMillion = true;
             rateWithFewRows = Math.max(rateWithFewRows, writeRate(FEW_ROWS));
-            ask(members.getFirst(), "fill " + ROWS + " " + MILLION);
+            ask(group().first(), "fill " + ROWS + " " + MILLION);
             load("write", MANY, 2 * seconds, MILLION); // the snapshot of the new rows is written meanwhile
         }
     }
@@ -272,13 +222,13 @@ public final class TablesCommand implements Callable<Integer> {
         double without = 0;
         for (int window = 0; window < 2 * HASHES; window++) {
             if (window % 4 == 0 || window % 4 == 3) {
-                askAll(_ -> "hash");
+                group().askAll(_ -> "hash");
                 with += writeRate(MILLION);
             } else {
                 without += writeRate(MILLION);
             }
         }
-        long millis = LongStream.of(askAll(_ -> "hash-time")).sum() / members.size() / HASHES;
+        long millis = LongStream.of(group().askAll(_ -> "hash-time")).sum() / TablesGroup.SIZE / HASHES;
         out.printf(
                 "a hash of a million rows takes %d ms of CPU time; one in %d s leaves %.3f of the write rate, so one a minute costs %.1f %%%n",
                 millis, seconds, with / without, (1 - with / without) * 100 * seconds / 60);
@@ -289,12 +239,9 @@ public final class TablesCommand implements Callable<Integer> {
         double rate = (writeRate(MILLION) + writeRate(MILLION)) / 2;
         out.printf(
                 "a million rows: %.0f writes a second, %.2f of the rate with 1,000; %d MiB of heap are live%n",
-                rate, rate / rateWithFewRows, ask(members.getLast(), "heap") >> 20);
-        NodeProcess killed = members.removeLast();
-        killed.kill();
-        long began = System.nanoTime();
-        members.add(start(killed.name()));
-        members.getLast().await("ready", PATIENCE);
-        out.printf("after a kill, a member is ready again in %.1f s%n", (System.nanoTime() - began) / 1e9);
+                rate, rate / rateWithFewRows, ask(group().last(), "heap") >> 20);
+        out.printf(
+                "after a kill, a member is ready again in %.1f s%n",
+                group().restartLast().toMillis() / 1e3);
     }
 }

@@ -21,6 +21,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -28,8 +31,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.ObjIntConsumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
@@ -37,12 +42,16 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 import reactor.util.retry.Retry;
 
-/** One of the three processes of {@link TablesCommand}, with the default settings and the starter's JSON. It answers each line of its input. */
+/** A process of a {@link TablesGroup}, with the default settings and the starter's JSON. It answers each line of its input with numbers. */
 public final class TablesMember {
 
     private static final int ROWS_AT_ONCE = 1_000;
 
-    record Account(String owner, long balance) {}
+    record Account(String owner, long balance) {
+        Account afterDeposit() {
+            return new Account(owner, balance + 1);
+        }
+    }
 
     record Interest(int account) {}
 
@@ -51,27 +60,33 @@ public final class TablesMember {
     private final AtomicLong hashNanos = new AtomicLong();
     private final Tables tables;
     private final Table<Integer, Account> accounts;
+    private final Table<Integer, Account> quiet;
     private final LongAdder heard = new LongAdder();
     private Disposable watchers = Disposables.disposed();
+    private @Nullable Contention rivals;
+    private @Nullable Contention slow;
+    private @Nullable ReaderCrowd crowd;
+    private int nextRewritten;
 
-    private TablesMember(RaftNode<?, ?> node, BackgroundHash state) {
+    private TablesMember(RaftNode<?, ?> node, BackgroundHash state, long quotaBytes) {
         this.node = node;
         this.state = state;
         tables = Coordination.of(node)
-                .tables(TableSettings.DEFAULTS.withCodecs(JsonRows.codecs()).withQuotaBytes(256L << 20));
+                .tables(TableSettings.DEFAULTS.withCodecs(JsonRows.codecs()).withQuotaBytes(quotaBytes));
         accounts = tables.table("accounts", Integer.class, Account.class);
+        quiet = tables.table("quiet", Integer.class, Account.class);
         tables.onTimer(Interest.class, (due, tx) -> deposit(tx, due.account));
     }
 
-    /** The arguments are the id, the data directory, and the members. */
+    /** The arguments are the id, the data directory, the quota, and the members. */
     public static void main(String[] args) throws IOException {
         StateMachine<?, ?> state = Coordination.state();
         RaftNode<Void, Void> node = RaftNode.builder(args[0])
                 .dataDir(Path.of(args[1]))
-                .members(Arrays.copyOfRange(args, 2, args.length))
+                .members(Arrays.copyOfRange(args, 3, args.length))
                 .part("coordination", state)
                 .build();
-        TablesMember member = new TablesMember(node, (BackgroundHash) state);
+        TablesMember member = new TablesMember(node, (BackgroundHash) state, Long.parseLong(args[2]));
         node.start()
                 .then(node.ready())
                 .then(member.tables.verify().retryWhen(Retry.max(10).filter(RaftException::retryable)))
@@ -95,12 +110,13 @@ public final class TablesMember {
         System.exit(0);
     }
 
-    private long answer(String command, int[] numbers) {
+    private Object answer(String command, int[] numbers) {
         return switch (command) {
             case "fill" ->
                 inGroups(numbers[0], numbers[1], (tx, key) -> tx.put(accounts, key, new Account(ownerOf(key), 0)));
             case "write" ->
-                Callers.count(numbers[0], numbers[1], caller -> Mono.defer(() -> deposit(random(numbers[2]))));
+                Callers.count(
+                        numbers[0], numbers[1], caller -> Mono.defer(() -> deposit(numbers[3] + random(numbers[2]))));
             case "read" ->
                 Callers.count(
                         numbers[0],
@@ -125,8 +141,62 @@ public final class TablesMember {
                 System.gc();
                 yield Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
             }
-            default -> throw new IllegalArgumentException("unknown command: " + command);
+            case "size" -> size();
+            case "rewrite" -> rewrite(numbers[0], numbers[1]);
+            default -> answerOfBackground(command, numbers);
         };
+    }
+
+    /** These commands begin, count or end work that continues while the member answers others. */
+    private Object answerOfBackground(String command, int[] numbers) {
+        switch (command) {
+            case "contend" -> rivals = Contention.ofRivals(() -> deposit(random(numbers[0])));
+            case "contend-end" -> {
+                List<Long> results = Objects.requireNonNull(rivals).end();
+                long refused = Collections.frequency(results, Contention.FAILED);
+                return textOf(List.of(results.size() - refused, refused));
+            }
+            case "slow" ->
+                slow = Contention.ofSlowTransactions(
+                        tables, accounts, numbers[0], Duration.ofMillis(numbers[1]), numbers[2] == 1);
+            case "slow-end" -> {
+                return textOf(Objects.requireNonNull(slow).end());
+            }
+            case "crowd" -> {
+                crowd = new ReaderCrowd(accounts, quiet, numbers[2]);
+                crowd.arrive(numbers[0], numbers[1], Duration.ofSeconds(numbers[3]));
+            }
+            case "crowd-counts" -> {
+                return textOf(Objects.requireNonNull(crowd).counts());
+            }
+            default -> throw new IllegalArgumentException("unknown command: " + command);
+        }
+        return 0;
+    }
+
+    private static String textOf(List<Long> numbers) {
+        return numbers.stream().map(String::valueOf).collect(Collectors.joining(" "));
+    }
+
+    /** Returns the bytes of the tables, and their quota. The read makes this replica current. */
+    private String size() {
+        return accounts.get(0)
+                .then(tables.admin().status())
+                .map(status -> textOf(List.of(status.bytes(), status.quotaBytes())))
+                .blockOptional()
+                .orElseThrow();
+    }
+
+    /** Deposits into one row after the other, and continues where the last call has ended. Returns the number of deposits. */
+    private long rewrite(int seconds, int rows) {
+        long end = System.nanoTime() + Duration.ofSeconds(seconds).toNanos();
+        long deposits = 0;
+        while (System.nanoTime() - end < 0) {
+            int until = Math.min(rows, nextRewritten + ROWS_AT_ONCE);
+            deposits += inGroups(nextRewritten, until, this::deposit);
+            nextRewritten = until % rows;
+        }
+        return deposits;
     }
 
     /** Does the work of one comparison of replicas, once the next load has begun. */
@@ -159,8 +229,7 @@ public final class TablesMember {
     }
 
     private void deposit(Tx tx, int key) {
-        Account account = tx.get(accounts, key).orElseThrow();
-        tx.put(accounts, key, new Account(account.owner, account.balance + 1));
+        tx.put(accounts, key, tx.get(accounts, key).orElseThrow().afterDeposit());
     }
 
     private int inGroups(int from, int until, ObjIntConsumer<Tx> work) {
