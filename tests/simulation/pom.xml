@@ -29,6 +29,10 @@
     </dependency>
     <dependency>
       <groupId>io.reactorraft</groupId>
+      <artifactId>reactor-raft-json</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.reactorraft</groupId>
       <artifactId>reactor-raft-testkit</artifactId>
     </dependency>
     <dependency>

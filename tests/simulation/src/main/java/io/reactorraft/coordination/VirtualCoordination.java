@@ -11,6 +11,7 @@ import io.reactorraft.coordination.table.TableSettings;
 import io.reactorraft.coordination.table.Tables;
 import io.reactorraft.testkit.internal.processes.SimulatedProcess;
 import java.time.Duration;
+import reactor.core.scheduler.Scheduler;
 
 /** The real coordination, on the threads and the clock of a simulated process. */
 public final class VirtualCoordination {
@@ -27,10 +28,19 @@ public final class VirtualCoordination {
         return new LocalCoordination(new PartGroup(node), workers, sessionTime).start();
     }
 
-    /** As {@link Coordination#tables}, for a coordination of this class. */
-    public static Tables tables(Coordination coordination, SimulatedProcess process, TableSettings settings) {
-        return ((LocalCoordination) coordination)
-                .tables(settings, TableHost.NONE, process.newThread(), process.newThread());
+    /**
+     * As {@link Coordination#tables}, for a coordination of this class.
+     *
+     * @param functions runs the functions of transactions
+     * @param readerBudgetBytes what all readers may hold together
+     */
+    public static Tables tables(
+            Coordination coordination,
+            SimulatedProcess process,
+            TableSettings settings,
+            Scheduler functions,
+            long readerBudgetBytes) {
+        return ((LocalCoordination) coordination).tables(settings, TableHost.NONE, functions, process.newThread());
     }
 
     /** Returns a new coordination state machine. */

@@ -7,22 +7,55 @@ import io.reactorraft.simulation.deployment.TablesRun;
 import io.reactorraft.simulation.hosts.HostRun;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The histories of the tables are strictly serializable. The seeded bugs Q show that these seeds can fail. */
 class TablesSimulationTest {
-    /** In seed 2820, which has a database, a stop closes the session of a batch that is about to be sent. */
+    /** The first 20 seeds reach these. */
+    private static final List<String> COMMON = List.of(
+            "UUIDs in the order of their text",
+            "UUIDs in the order of version 6",
+            "commit of a later run",
+            "event of the new release in the new release",
+            "failure",
+            "frozen local stream that is reset",
+            "frozen remote stream that is reset",
+            "idempotency key that was known",
+            "property that the old release has kept",
+            "request that the release NEW repeats after the other",
+            "slow transaction beside writers that commits in run 3",
+            "stalled listing that completes",
+            "state of a resumed stream",
+            "timer of the new release in the new release",
+            "timers and events that drain into the reserve",
+            "transaction that full tables refuse",
+            "unknown, and committed",
+            "unknown, and not committed");
+
+    private static final List<String> RARE = List.of(
+            "CRASH_OF_ALL with a database",
+            "interrupted run",
+            "repeated event",
+            "replaced replica",
+            "request that the release OLD repeats after the other",
+            "run that ignores its interrupt",
+            "stalled listing that fails",
+            "timer that passes one of a later release",
+            "timers that wait at the end of the reserve");
+
+    /** These seeds have all strains between them. Seed 16 has a database. */
     @ParameterizedTest
     @Tag("slow")
-    @ValueSource(longs = {1, 2, 2_820})
-    void aSeedIsCleanAndGivesTheSameRunWhetherItIsToldOrNot(long seed) {
+    @CsvSource({"1, transaction that full tables refuse", "3, interrupted run", "16, UUIDs in the order of their text"})
+    void aSeedIsCleanAndGivesTheSameRunWhetherItIsToldOrNot(long seed, String situation) {
         HostRun.Result told = TablesRun.run(seed, _ -> {});
 
         assertThat(told.violation()).isNull();
-        assertThat(told.reached()).containsKeys("commit", "read or exception", "timer");
+        assertThat(told.reached()).containsKeys(situation, "read or exception", "timer");
         assertThat(told).isEqualTo(TablesRun.run(seed, null));
     }
 
@@ -36,16 +69,9 @@ class TablesSimulationTest {
         assertThat(SimulationMain.execute(out, out, "tables", "--seeds", "1.." + seeds))
                 .as("%s", said)
                 .isZero();
-        assertThat(said.toString())
-                .contains(
-                        "CRASH_OF_ALL with a database",
-                        "commit of a later run",
-                        "failure",
-                        "idempotency key that was known",
-                        "repeated event",
-                        "replaced replica",
-                        "state of a resumed stream",
-                        "unknown, and committed",
-                        "unknown, and not committed");
+        assertThat(said.toString()).contains(COMMON);
+        if (seeds >= 500) {
+            assertThat(said.toString()).contains(RARE);
+        }
     }
 }

@@ -1,44 +1,31 @@
 package io.reactorraft.simulation.deployment;
 
-import io.reactorraft.Discovery;
 import io.reactorraft.Member;
 import io.reactorraft.RaftConfig;
-import io.reactorraft.RaftNode;
-import io.reactorraft.StateMachine;
-import io.reactorraft.VirtualNode;
-import io.reactorraft.coordination.VirtualCoordination;
-import io.reactorraft.coordination.table.TableSettings;
-import io.reactorraft.coordination.table.Tables;
 import io.reactorraft.simulation.hosts.HostRun;
 import io.reactorraft.simulation.tables.Note;
+import io.reactorraft.simulation.tables.Release;
 import io.reactorraft.simulation.tables.TableHistory;
 import io.reactorraft.simulation.tables.Workload;
-import io.reactorraft.spi.RaftMetrics;
 import io.reactorraft.testkit.SimulationReport;
 import io.reactorraft.testkit.internal.memory.InMemoryDisk;
-import io.reactorraft.testkit.internal.memory.InMemoryLogStore;
-import io.reactorraft.testkit.internal.memory.InMemorySnapshotStore;
-import io.reactorraft.testkit.internal.processes.SimulatedProcess;
 import io.reactorraft.testkit.internal.processes.SimulatedWorld;
-import io.reactorraft.testkit.internal.processes.VirtualInstance;
-import io.reactorraft.testkit.internal.world.VirtualScheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.Mono;
+import org.reactivestreams.Publisher;
+import reactor.core.publisher.Flux;
 
 /** One seed of the {@link Workload} of the tables under faults. Every fourth seed has a database, and the others have fixed members. */
 public final class TablesRun implements Workload.Surroundings {
-    private static final Duration BEAT = Duration.ofMillis(400);
-
-    /** It is short, so that pauses and partitions move the timers and the outbox to another instance. */
-    private static final Duration SESSION = Duration.ofSeconds(2);
+    static final Duration BEAT = Duration.ofMillis(400);
 
     /** For a takeover, and for the longest pause of a timer that has failed. */
     private static final long RECOVERY_MILLIS = 150_000;
@@ -47,11 +34,14 @@ public final class TablesRun implements Workload.Surroundings {
     private final Stage stage;
     private final @Nullable SimulatedStore store;
     private final List<Member> members;
-    private final List<Application> running = new ArrayList<>();
+    private final Strains strains;
+    private final List<TablesInstance> running = new ArrayList<>();
+    private final List<SleepingThreads> threads = new ArrayList<>();
     private final List<Note> notes = new ArrayList<>();
     private final Map<String, Long> reached = new TreeMap<>();
     private String bookmark = "";
     private int starts;
+    private boolean isCalm;
 
     private enum Fault {
         CRASH,
@@ -65,7 +55,7 @@ public final class TablesRun implements Workload.Surroundings {
         HANDOVER
     }
 
-    private TablesRun(SimulatedWorld world, boolean hasStore) {
+    private TablesRun(SimulatedWorld world, boolean hasStore, Strains strains) {
         RaftConfig config = RaftConfig.defaults()
                 .withHeartbeatInterval(Duration.ofMillis(world.oneOf(List.of(100, 333))))
                 .withSnapshotEntries(world.oneOf(List.of(0, 20, 50)))
@@ -77,28 +67,38 @@ public final class TablesRun implements Workload.Surroundings {
         this.members = IntStream.rangeClosed(1, hasStore ? (int) world.between(2, 3) : 3)
                 .mapToObj(number -> Member.voter("n" + number, "10.0.0." + number + ":7001"))
                 .toList();
+        this.strains = strains;
     }
 
     /** Runs the seed on the caller's thread. The story, if there is one, is told every step. */
     public static HostRun.Result run(long seed, @Nullable Consumer<String> story) {
         SimulatedWorld world = new SimulatedWorld(seed, story);
-        TablesRun run = new TablesRun(world, seed % 4 == 0);
-        run.play(seed % 8 == 0);
-        SimulationReport report = world.report(seed);
-        return new HostRun.Result(report.events(), report.digest(), run.reached, report.violation());
+        TablesRun run = new TablesRun(world, seed % 4 == 0, Strains.of(seed));
+        try {
+            run.play(seed % 8 == 0);
+            SimulationReport report = world.report(seed);
+            return new HostRun.Result(report.events(), report.digest(), run.reached, report.violation());
+        } finally {
+            run.threads.forEach(SleepingThreads::close);
+        }
     }
 
     private void play(boolean hasSurvivor) {
         world.longestTravel(Stage.nanos(world.oneOf(List.of(1, 5, 20))));
-        members.forEach(member -> running.add(new Application(member, null)));
+        members.forEach(member -> running.add(start(member, null, Release.OLD)));
         expect("a first answer", () -> notes.stream().anyMatch(note -> note.kind() == Note.Kind.ANSWERED));
+        if (strains.hasReleases()) {
+            // The old classes are recorded first, as in the life of an application.
+            expect("the old release starts", () -> running.stream().allMatch(each -> each.hasStarted));
+            deploy(world.oneOf(running), Release.NEW);
+        }
         for (int left = 3; left > 0; left--) {
             stage.pass(world.between(200, 1_200));
             // Most faults are meant to meet a transaction on its way.
             stage.pass(BEAT.toMillis() - world.now() / Stage.nanos(1) % BEAT.toMillis());
             stage.passUpTo(60);
-            Application leader =
-                    running.stream().filter(Application::leads).findFirst().orElse(running.getFirst());
+            TablesInstance leader =
+                    running.stream().filter(TablesInstance::leads).findFirst().orElse(running.getFirst());
             strike(world.oneOf(List.of(Fault.values())), world.percent(50) ? leader : world.oneOf(running));
             stage.pass(world.between(0, 2_500));
             if (left == 1 || world.percent(70)) {
@@ -108,13 +108,76 @@ public final class TablesRun implements Workload.Surroundings {
         if (hasSurvivor) {
             outliveMembership(world.oneOf(running));
         }
+        isCalm = true;
+        running.forEach(TablesInstance::calmDown);
+        if (strains.hasReleases()) {
+            rollBackAndOut();
+        }
+        if (strains.hasSlowFunctions()) {
+            commitSlowTransaction();
+        }
         stage.pass(500);
+        finish();
+    }
+
+    private void rollBackAndOut() {
+        if (world.percent(50)) {
+            for (TablesInstance each : List.copyOf(running)) {
+                if (each.release == Release.NEW) {
+                    expect("the new release starts", () -> each.hasStarted);
+                    complete(
+                            "the new release sets a timer",
+                            each.parcels().setLastTimer().then());
+                    deploy(each, Release.OLD);
+                }
+            }
+            expect("the old release starts", () -> running.stream().allMatch(each -> each.hasStarted));
+            complete(
+                    "a timer runs after a rollback",
+                    world.oneOf(running).parcels().passWaitingTimers());
+            if (!strains.hasFullTables() && world.percent(4)) {
+                reached.put("rollback of over a minute", 1L);
+                stage.pass(62_000);
+            }
+        }
+        // One new instance must be enough, so the timers and the outbox have to find it.
+        if (running.stream().noneMatch(each -> each.release == Release.NEW)) {
+            deploy(world.oneOf(running), Release.NEW);
+        }
+    }
+
+    private void deploy(TablesInstance target, Release release) {
+        target.stop();
+        expect("a node stops", () -> !target.process.isRunning());
+        if (!world.hasEnded()) {
+            TablesInstance next = start(target.member, target.disk, release);
+            running.set(running.indexOf(target), next);
+            expect("the release " + release + " starts", () -> next.hasStarted);
+        }
+    }
+
+    private void commitSlowTransaction() {
+        expect(
+                "each stuck function is interrupted, and the ballast is removed",
+                () -> running.stream().allMatch(TablesInstance::isCalm));
+        complete("each instance writes", Flux.fromIterable(running).flatMap(each -> each.workload.write()));
+        complete("a slow transaction commits", world.oneOf(running).slow().commitBesideWriters());
+    }
+
+    private void finish() {
         running.forEach(each -> each.workload.stop());
         expect("all calls end, and each instance writes", () -> running.stream().allMatch(each -> each.isIdle));
-        running.forEach(each -> each.begin(each.workload.drain()));
-        expect(
+        if (strains.hasFullTables()) {
+            complete(
+                    "timers and events drain in full tables",
+                    world.oneOf(running).ballast().drainWhileFull(!strains.exceedsReserve()));
+        }
+        complete(
                 "all timers and events are done, and the streams equal the table",
-                () -> running.stream().allMatch(each -> each.isIdle));
+                Flux.fromIterable(running).flatMap(TablesInstance::drain));
+        if (strains.register() != null) {
+            strains.register().unhandled().forEach(token -> world.violation("a timer or an event is lost: " + token));
+        }
         try {
             reached.putAll(TableHistory.check(notes));
         } catch (AssertionError violation) {
@@ -123,11 +186,11 @@ public final class TablesRun implements Workload.Surroundings {
     }
 
     /** The instance continues with its callers and streams, but its replica is replaced. That needs a database. */
-    private void outliveMembership(Application survivor) {
+    private void outliveMembership(TablesInstance survivor) {
         stage.pass(3_000);
         String before = survivor.node.id();
         if (world.percent(30)) {
-            running.stream().filter(each -> !each.equals(survivor)).forEach(Application::end);
+            running.stream().filter(each -> !each.equals(survivor)).forEach(TablesInstance::end);
         } else {
             survivor.process.moveTo(1, false);
         }
@@ -145,12 +208,19 @@ public final class TablesRun implements Workload.Surroundings {
         }
     }
 
-    private void strike(Fault fault, Application target) {
+    private void complete(String what, Publisher<Void> work) {
+        AtomicBoolean isDone = new AtomicBoolean();
+        Flux.from(work)
+                .subscribe(_ -> {}, failure -> world.violation(what + ", but: " + failure), () -> isDone.set(true));
+        expect(what, isDone::get);
+    }
+
+    private void strike(Fault fault, TablesInstance target) {
         world.tell(target.name, () -> "meets the fault " + fault);
         reached.merge(fault + (store == null ? "" : " with a database"), 1L, Long::sum);
         switch (fault) {
             case CRASH -> target.end();
-            case CRASH_OF_ALL -> running.forEach(Application::end);
+            case CRASH_OF_ALL -> running.forEach(TablesInstance::end);
             case STOP -> target.stop();
             case PAUSE -> target.process.pause(Stage.nanos(world.between(100, 4_000)));
             case PARTITION -> target.process.moveTo(1, world.percent(50));
@@ -188,13 +258,30 @@ public final class TablesRun implements Workload.Surroundings {
         if (store != null) {
             store.heal();
         }
-        for (Application each : running) {
+        for (TablesInstance each : running) {
             each.process.moveTo(0, false);
             each.applier.lag(0);
             each.disk.release();
         }
         expect("a node stops", () -> running.stream().noneMatch(each -> each.isStopping && each.process.isRunning()));
-        running.replaceAll(each -> each.process.isRunning() ? each : new Application(each.member, each.disk));
+        running.replaceAll(each -> each.process.isRunning()
+                ? each
+                : start(each.member, each.disk, world.oneOf(List.of(Release.values()))));
+    }
+
+    private TablesInstance start(Member member, @Nullable InMemoryDisk disk, Release release) {
+        // With a database, a founder of version 7 would record the table before the others have joined.
+        boolean hasOldRules = strains.hasReleases()
+                && strains.hasOldRules()
+                && release == Release.OLD
+                && (store != null || member.equals(members.getFirst()) || world.percent(50));
+        TablesInstance.Place place = new TablesInstance.Place("p" + ++starts, member, members, store, disk);
+        TablesInstance started = new TablesInstance(stage, place, release, hasOldRules, strains, this);
+        threads.add(started.threads);
+        if (isCalm) {
+            started.calmDown();
+        }
+        return started;
     }
 
     @Override
@@ -206,6 +293,9 @@ public final class TablesRun implements Workload.Surroundings {
     public void note(Note note) {
         world.tell("workload", note::toString);
         notes.add(note);
+        if (note.kind() == Note.Kind.WRONG) {
+            world.violation(note.text());
+        }
     }
 
     @Override
@@ -213,100 +303,5 @@ public final class TablesRun implements Workload.Surroundings {
         String earlier = bookmark;
         bookmark = next;
         return earlier;
-    }
-
-    /** One process, which starts at once. With a database, its disk and its applier are not used. */
-    private final class Application {
-        private final String name = "p" + ++starts;
-        private final Member member;
-        private final SimulatedProcess process;
-        private final InMemoryDisk disk;
-        private final VirtualScheduler applier;
-        private final RaftNode<Void, Void> node;
-        private final Workload workload;
-        private boolean isIdle;
-        private boolean isStopping;
-
-        Application(Member member, @Nullable InMemoryDisk earlier) {
-            long skew = stage.setup().largestSkewMillis();
-            this.member = member;
-            this.process = world.newProcess(member.address(), world.between(-skew, skew), 0);
-            this.disk = earlier == null ? process.newDisk() : earlier;
-            this.applier = (VirtualScheduler) process.newThread();
-            Map<String, StateMachine<?, ?>> parts = Map.of("coordination", VirtualCoordination.newState());
-            this.node = store == null ? fixedMember(parts) : instanceIn(store, parts);
-            Tables tables = VirtualCoordination.tables(
-                    VirtualCoordination.of(node, process, SESSION), process, TableSettings.DEFAULTS);
-            this.workload = new Workload(name, tables, TablesRun.this, process.newThread(), process.nextSeed(), BEAT);
-            node.leadership().subscribe(shown -> world.tell(name, shown::toString));
-            node.closed().subscribe(_ -> {}, failure -> world.violation(name + " fails: " + failure));
-            begin(node.start().then(Mono.defer(workload::run)));
-        }
-
-        private RaftNode<Void, Void> fixedMember(Map<String, StateMachine<?, ?>> parts) {
-            return VirtualNode.create(
-                    new VirtualNode.Place(
-                            member,
-                            members,
-                            List.of(),
-                            stage.setup().config(),
-                            process.newTransport(),
-                            new InMemoryLogStore(disk),
-                            new InMemorySnapshotStore(disk)),
-                    VirtualNode.electionOnly(),
-                    parts,
-                    new VirtualNode.Clockwork(
-                            process.newThread(),
-                            applier,
-                            process.newThread(),
-                            process.wallClock(),
-                            process::nanoTime,
-                            process.nextSeed()));
-        }
-
-        private RaftNode<Void, Void> instanceIn(SimulatedStore database, Map<String, StateMachine<?, ?>> parts) {
-            Setup setup = stage.setup();
-            return VirtualInstance.create(
-                    process,
-                    new VirtualInstance.Settings(
-                            Discovery.inStore(database.of(process)),
-                            Map.of(),
-                            setup.config(),
-                            Duration.ofMillis(setup.settleMillis()),
-                            setup.maxVoters(),
-                            RaftMetrics.NONE),
-                    VirtualNode.electionOnly(),
-                    parts,
-                    () -> new InMemoryLogStore(process.newDisk()));
-        }
-
-        void begin(Mono<Void> work) {
-            isIdle = false;
-            work.onErrorComplete(_ -> isStopping)
-                    .subscribe(_ -> {}, failure -> world.violation(name + " fails: " + failure), () -> isIdle = true);
-        }
-
-        boolean leads() {
-            return process.isRunning() && node.status().leadership().leading();
-        }
-
-        void stop() {
-            isStopping = true;
-            process.after(0, () -> node.stop().doOnTerminate(this::end).subscribe());
-        }
-
-        void end() {
-            if (world.percent(50)) {
-                process.kill();
-            } else {
-                process.vanish();
-            }
-            disk.losePower();
-        }
-
-        @Override
-        public String toString() {
-            return name + " (" + (isIdle ? "done, " : "busy, ") + node.status().leadership() + ")";
-        }
     }
 }

@@ -12,7 +12,8 @@
  *       {@code StoredRecords}, {@code Succession} and {@code Firings} check.
  *   <li>{@code FailoverRun} plays one seed in which that store fails over to a standby. {@code Failover} is what happens, and
  *       {@code FailoverChecks} checks.
- *   <li>{@code TablesRun} plays one seed of the tables, with that store or with fixed members.
+ *   <li>{@code TablesRun} plays one seed of the tables, with that store or with fixed members. Its processes are
+ *       {@code TablesInstance}s, and {@code Strains} says what they do beside their workload.
  * </ul>
  *
  * <p>All runs on the caller's thread, in virtual time.

@@ -14,6 +14,8 @@ public record Note(Kind kind, long nanos, String text) {
         DELIVERED,
         /** The copy of a live stream's subscriber, as a run that reads those rows. */
         SHOWN,
+        /** A situation that the seeds are meant to reach. */
+        REACHED,
         /** What is wrong whatever else has happened. */
         WRONG
     }

@@ -29,6 +29,7 @@ final class Program {
     private final String call;
     private final int number;
     private final long beganNanos;
+    private final Runnable delay;
     private final List<Step> steps = new ArrayList<>();
 
     /** The exception of a function, with its run as the message. */
@@ -62,12 +63,14 @@ final class Program {
         }
     }
 
-    Program(List<Table<Long, String>> tables, long seed, String call, int number, long beganNanos) {
+    /** @param delay runs between the first reads and the writes */
+    Program(List<Table<Long, String>> tables, long seed, String call, int number, long beganNanos, Runnable delay) {
         this.tables = tables;
         this.dice = new Dice(seed);
         this.call = call;
         this.number = number;
         this.beganNanos = beganNanos;
+        this.delay = delay;
     }
 
     /** Notes a step that the tables take by themselves, for a timer or an idempotency key. */
@@ -80,6 +83,7 @@ final class Program {
         for (long left = dice.between(1, 2); left > 0; left--) {
             readOnce(view);
         }
+        delay.run();
         return run(0);
     }
 
@@ -142,11 +146,11 @@ final class Program {
             removed(key, tx.cancel("t" + key));
             return;
         }
-        Duration delay = Duration.ofMillis(dice.below(MAX_DELAY_MILLIS));
-        long dueNanos = beganNanos + delay.toNanos();
+        Duration wait = Duration.ofMillis(dice.below(MAX_DELAY_MILLIS));
+        long dueNanos = beganNanos + wait.toNanos();
         long worksNanos = dice.permille(150) ? dueNanos + Duration.ofSeconds(1).toNanos() : Long.MIN_VALUE;
-        Timer timer = new Timer(key, token(), tx.now().plus(delay).toEpochMilli(), dueNanos, worksNanos);
-        tx.after(delay, "t" + key, timer.toString());
+        Timer timer = new Timer(key, token(), tx.now().plus(wait).toEpochMilli(), dueNanos, worksNanos);
+        tx.after(wait, "t" + key, timer.toString());
         steps.add(Step.put(key, token()));
     }
 

@@ -29,6 +29,11 @@ record Step(Kind kind, long from, long until, int limit, String value) {
         return new Step(Kind.FIRST, key, key + 1, 1, value.equals(NONE) ? NONE : key + "=" + value);
     }
 
+    /** A read of a whole table. */
+    static Step rows(long firstKey, String rows) {
+        return new Step(Kind.FIRST, firstKey, firstKey + Program.KEYS, ALL, rows);
+    }
+
     static Step count(long from, long until, int count) {
         return new Step(Kind.COUNT, from, until, ALL, Integer.toString(count));
     }

@@ -134,6 +134,10 @@ public final class TableHistory {
                 count("failure");
                 yield 0;
             }
+            case REACHED -> {
+                count(note.text());
+                yield 0;
+            }
             case UNKNOWN, WRONG -> {
                 count(commits.containsKey(note.text()) ? "unknown, and committed" : "unknown, and not committed");
                 yield 0;
