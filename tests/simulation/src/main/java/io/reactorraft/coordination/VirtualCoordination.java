@@ -32,15 +32,16 @@ public final class VirtualCoordination {
      * As {@link Coordination#tables}, for a coordination of this class.
      *
      * @param functions runs the functions of transactions
-     * @param readerBudgetBytes what all readers may hold together
+     * @param maxReaderBytes lowers the budget of all readers
      */
     public static Tables tables(
             Coordination coordination,
             SimulatedProcess process,
             TableSettings settings,
             Scheduler functions,
-            long readerBudgetBytes) {
-        return ((LocalCoordination) coordination).tables(settings, TableHost.NONE, functions, process.newThread());
+            long maxReaderBytes) {
+        return ((LocalCoordination) coordination)
+                .tables(settings, TableHost.NONE, functions, process.newThread(), maxReaderBytes);
     }
 
     /** Returns a new coordination state machine. */

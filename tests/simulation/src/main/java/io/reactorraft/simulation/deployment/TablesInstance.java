@@ -40,8 +40,6 @@ final class TablesInstance {
     /** It is short, so that pauses and partitions move the timers and the outbox to another instance. */
     private static final Duration SESSION = Duration.ofSeconds(2);
 
-    private static final long AMPLE_BUDGET_BYTES = 16 << 20;
-
     /** All processes share the JSON codecs, because creating one takes longer than a seed. */
     private static final Map<Class<?>, Codec<?>> JSON_CODECS = new ConcurrentHashMap<>();
 
@@ -106,7 +104,7 @@ final class TablesInstance {
                 process,
                 strains.hasFullTables() ? SETTINGS.withQuotaBytes(Ballast.QUOTA_BYTES) : SETTINGS,
                 strains.hasSlowFunctions() ? threads.scheduler() : process.newThread(),
-                strains.hasFrozenReaders() ? FrozenReaders.BUDGET_BYTES : AMPLE_BUDGET_BYTES);
+                strains.hasFrozenReaders() ? FrozenReaders.BUDGET_BYTES : Long.MAX_VALUE);
         this.workload = new Workload(name, tables, around, process.newThread(), process.nextSeed(), TablesRun.BEAT);
         this.slow =
                 strains.hasSlowFunctions() ? new SlowFunctions(workload, threads, strains.hasStuckFunctions()) : null;
