@@ -24,8 +24,11 @@ import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -75,6 +78,12 @@ class TablesEndpointTest {
     record Key(String tenant, int number) {}
 
     record Account(String note, BigDecimal amount) {}
+
+    record Email(String address) {
+        Email {
+            address = address.toLowerCase(Locale.ROOT);
+        }
+    }
 
     record Reminder(String secret) {}
 
@@ -307,6 +316,28 @@ class TablesEndpointTest {
 
         assertThat(importOf("accounts.v1", requireNonNull(page), 200)).containsEntry("rows", 100);
         assertThat(rowsOf(accounts)).isEqualTo(before);
+    }
+
+    static Stream<Arguments> spellings() {
+        String uuid = "123e4567-e89b-12d3-a456-426614174000";
+        return Stream.of(
+                Arguments.of(Long.class, "7", "07"),
+                Arguments.of(UUID.class, uuid, uuid.toUpperCase(Locale.ROOT)),
+                Arguments.of(Instant.class, "2027-01-08T12:00:00Z", "2027-01-08T13:00:00+01:00"),
+                Arguments.of(Email.class, "ann@example.com", "Ann@example.com"));
+    }
+
+    @ParameterizedTest(name = "{2}")
+    @MethodSource("spellings")
+    void aKeyThatIsRepeatedInAnotherSpellingIsRefused(Class<?> keyType, String first, String second)
+            throws IOException {
+        Table<?, Integer> table = tables.table("by-" + keyType.getSimpleName(), keyType, Integer.class);
+        String lines = "{\"key\":[\"%s\"],\"value\":1}\n{\"key\":[\"%s\"],\"value\":2}".formatted(first, second);
+
+        assertThat(importOf(table.name(), utf8(lines), 422).get("reason"))
+                .asString()
+                .contains("at line 2", second, "in line 1 already");
+        assertThat(rowsOf(table)).extracting(Row::value).containsExactly(1);
     }
 
     static Stream<Arguments> badLines() {
