@@ -117,11 +117,10 @@ final class TableMethod {
                     + ", which the compiler replaces with its content: make it a data class, or wrap it in one");
         }
         ResolvableType declared = ResolvableType.forMethodParameter(method, 0, type);
-        if (ErasedTypes.losesTypeArgument(declared) && !hasOwnCodec(declared.toClass(), beans)) {
-            throw refusal("takes " + declared + ", but only the class "
-                    + declared.toClass().getSimpleName()
-                    + " is stored, so its content could not be read again: declare a record without type parameters,"
-                    + " or give the type parameter a sealed bound, as in <T extends OrderEvent>");
+        if (ErasedTypes.losesElements(declared) && !hasOwnCodec(declared.toClass(), beans)) {
+            throw refusal(
+                    "takes " + declared + ", whose type arguments are erased, so its elements could not be read again:"
+                            + " wrap it in a record without type parameters");
         }
     }
 

@@ -21,7 +21,9 @@ import io.reactorraft.spring.boot.internal.tables.Hall.Release;
 import io.reactorraft.spring.boot.internal.tables.Hall.Released;
 import io.reactorraft.testkit.internal.fixtures.FreePorts;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
@@ -290,7 +292,7 @@ class TablesBeanTest {
         void run(Envelope<Released> event) {}
     }
 
-    static class InheritedGenericEvent extends Handler<Envelope<Long>> {}
+    static class InheritedGenericEvent extends Handler<Optional<Released>> {}
 
     static class GenericTimer {
         @OnTimer
@@ -305,7 +307,7 @@ class TablesBeanTest {
 
     static class BoundedEvents extends Handler<Bounded<Paid>> {}
 
-    static class TextEvents extends Handler<Envelope<String>> {}
+    static class TextEvents extends Handler<ArrayList<String>> {}
 
     @Test
     void aGenericEventWhoseContentComesBackArrivesWhole() {
@@ -313,13 +315,13 @@ class TablesBeanTest {
             context.getBean(Tables.class)
                     .execute(tx -> {
                         tx.emit(new Bounded<>(new Paid("o1")));
-                        tx.emit(new Envelope<>("t1", "text"));
+                        tx.emit(new ArrayList<>(List.of("text")));
                     })
                     .block(Soon.LIMIT);
 
             Handler<Bounded<Paid>> bounded = context.getBean(BoundedEvents.class);
-            Handler<Envelope<String>> texts = context.getBean(TextEvents.class);
-            Soon.until("the last event", () -> texts.events.contains(new Envelope<>("t1", "text")));
+            Handler<ArrayList<String>> texts = context.getBean(TextEvents.class);
+            Soon.until("the last event", () -> texts.events.equals(List.of(List.of("text"))));
             assertThat(bounded.events).containsExactly(new Bounded<>(new Paid("o1")));
         });
     }
@@ -347,9 +349,9 @@ class TablesBeanTest {
                 Arguments.of(Asynchronous.class, "remove @Async"),
                 Arguments.of(Guarded.class, "remove @LeaderOnly"),
                 Arguments.of(Suspending.class, "remove 'suspend'"),
-                Arguments.of(GenericEvent.class, "declare a record without type parameters"),
-                Arguments.of(InheritedGenericEvent.class, "Envelope<java.lang.Long>"),
-                Arguments.of(GenericTimer.class, "declare a record without type parameters"),
+                Arguments.of(GenericEvent.class, "without type parameters"),
+                Arguments.of(InheritedGenericEvent.class, "wrap it in a record"),
+                Arguments.of(GenericTimer.class, "without type parameters"),
                 Arguments.of(Twice.class, "has a method already"),
                 Arguments.of(Texts.class, "move it to a singleton"));
     }
