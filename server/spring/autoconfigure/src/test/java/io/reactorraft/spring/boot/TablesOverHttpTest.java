@@ -159,7 +159,7 @@ class TablesOverHttpTest {
     @Tag("slow")
     @CsvSource({
         "large, 409, may have 262144",
-        "full, 409, the tables are full",
+        "full, 503, Try again later",
         "key, 409, used for another request",
         "shape, 500, problem:incompatible-data"
     })

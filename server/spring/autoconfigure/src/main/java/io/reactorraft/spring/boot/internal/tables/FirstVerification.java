@@ -45,7 +45,7 @@ final class FirstVerification {
         if (refused != null) {
             throw new TablesRefusedException(
                     refused instanceof ShapeException
-                            ? "Change the classes as the message says, and deploy again. No row has changed, and the instances of"
+                            ? "Change the classes or the declarations as the message says, and deploy again. No row has changed, and the instances of"
                                     + " the earlier release can continue."
                             : "Remove that cause, and start again. On a laptop, set reactor-raft.standalone-dir=data.",
                     refused);

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.r2dbc.spi.ConnectionFactory;
 import io.reactorraft.Codec;
+import io.reactorraft.Consistency;
 import io.reactorraft.GroupBegan;
+import io.reactorraft.RaftException;
 import io.reactorraft.coordination.Coordination;
 import io.reactorraft.coordination.SharedMap;
 import io.reactorraft.coordination.table.Table;
@@ -45,7 +47,9 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.context.PayloadApplicationEvent;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.test.StepVerifier;
 
 /** Applications that have the one property, from their start to their stop. */
 @ExtendWith(OutputCaptureExtension.class)
@@ -113,6 +117,36 @@ class GroupInDatabaseTest {
         application.run(context -> assertThat(
                         context.getBean(Stock.class).items().get("nails").block(Soon.LIMIT))
                 .isEqualTo(7));
+    }
+
+    /** The linearizable read spends ten seconds after the lease has ended, so the last stale read comes well after that end. */
+    @Test
+    void staleReadsOfTablesOutlastTheLease() {
+        SwitchedSource source = new SwitchedSource(database.plain);
+        APPLICATION
+                .withBean(DataSource.class, () -> source)
+                .withInitializer(context -> ((GenericApplicationContext) context)
+                        .registerBean(Stock.class, () -> new Stock(context.getBean(Tables.class))))
+                .run(context -> {
+                    Table<String, Integer> items = context.getBean(Stock.class).items();
+                    Mono<Integer> stale = context.getBean(Tables.class)
+                            .read(
+                                    Consistency.STALE,
+                                    view -> view.get(items, "nails").orElseThrow());
+                    items.put("nails", 7).block(Soon.LIMIT);
+
+                    source.goAway();
+                    StepVerifier.create(stale).expectNext(7).expectComplete().verify(Soon.LIMIT);
+                    Soon.until(
+                            "the lease has ended",
+                            () -> health(context).details().toString().contains("hasLease=false"));
+                    StepVerifier.create(Flux.mergeDelayError(1, items.get("nails"), stale))
+                            .expectNext(7)
+                            .expectError(RaftException.class)
+                            .verify(Soon.LIMIT);
+                    StepVerifier.create(stale).expectNext(7).expectComplete().verify(Soon.LIMIT);
+                    source.isAway = false;
+                });
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.reactorraft.RaftException;
 import io.reactorraft.RaftNode;
 import io.reactorraft.coordination.internal.state.CoordinationState;
 import io.reactorraft.coordination.table.ShapeException;
+import io.reactorraft.coordination.table.Table;
 import io.reactorraft.coordination.table.Tables;
 import io.reactorraft.spring.boot.RaftAutoConfiguration;
 import io.reactorraft.spring.boot.RaftCoordinationAutoConfiguration;
@@ -23,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -39,6 +41,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.support.GenericApplicationContext;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
+import reactor.test.StepVerifier;
 
 /** What the tables do to the start of an application, and the laptop mode that keeps them. */
 @ExtendWith(OutputCaptureExtension.class)
@@ -104,6 +107,42 @@ class TablesAtStartTest {
         try (ConfigurableApplicationContext again = start(TablesAtStartTest::hall, laptop)) {
             assertThat(again.getBean(Hall.class).seats().get(7).block(Soon.LIMIT))
                     .isEqualTo(new Seat("Ann"));
+        }
+    }
+
+    record Seats(Table<Integer, Seat> table) {}
+
+    private static Consumer<GenericApplicationContext> lazySeats(String name, String... retired) {
+        return context -> context.registerBean(
+                Seats.class,
+                () -> {
+                    Tables tables = context.getBean(Tables.class);
+                    Stream.of(retired).forEach(tables::retire);
+                    return new Seats(tables.table(name, Integer.class, Seat.class));
+                },
+                definition -> definition.setLazyInit(true));
+    }
+
+    @Test
+    @Tag("slow")
+    void aRenamedTableIsRefusedUntilItsOldNameIsRetired(@TempDir Path directory) {
+        String laptop = "reactor-raft.standalone-dir=" + directory;
+        try (ConfigurableApplicationContext first = start(lazySeats("old"), laptop)) {
+            first.getBean(Seats.class).table().put(7, new Seat("Ann")).block(Soon.LIMIT);
+        }
+
+        assertThatThrownBy(() -> start(lazySeats("new"), laptop))
+                .isInstanceOf(TablesRefusedException.class)
+                .hasMessageContaining("retire(\"old\")");
+
+        try (ConfigurableApplicationContext meant = start(lazySeats("new", "old"), laptop)) {
+            meant.getBean(Seats.class).table().put(8, new Seat("Bob")).block(Soon.LIMIT);
+        }
+        try (ConfigurableApplicationContext rollback = start(lazySeats("old"), laptop)) {
+            StepVerifier.create(rollback.getBean(Seats.class).table().get(7))
+                    .expectNext(new Seat("Ann"))
+                    .expectComplete()
+                    .verify(Soon.LIMIT);
         }
     }
 
