@@ -73,10 +73,14 @@ final class Call<R> {
         }
         long endNanos = clock.getAsLong();
         if (losses > 0) {
-            // A late call does not come again, so nobody should wait long for it.
-            int runMillis = isLate(endNanos) ? 0 : (int) TimeUnit.NANOSECONDS.toMillis(endNanos - startNanos);
-            attempt.requestTurn(
-                    TurnRequest.newBuilder().setCall(id).setRunMillis(runMillis).build());
+            // A call that would be late for its next run does not come again, so nobody should wait long for it.
+            long runNanos = endNanos - startNanos;
+            boolean isLast = isLate(endNanos + Turns.maxSettlingNanos(runNanos));
+            attempt.requestTurn(TurnRequest.newBuilder()
+                    .setCall(id)
+                    .setRunMillis(isLast ? 0 : (int) TimeUnit.NANOSECONDS.toMillis(runNanos))
+                    .setIsTimer(reserve == Quota.Reserve.TIMER)
+                    .build());
         }
         return new Outcome<>(this, attempt.build(), result, thrown, endNanos - startNanos);
     }

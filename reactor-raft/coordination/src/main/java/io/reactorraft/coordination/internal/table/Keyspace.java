@@ -26,6 +26,8 @@ enum Keyspace {
     EVENTS('E'),
     /** The id of a member. The value is the size of its heap. */
     HEAPS('H'),
+    /** Only below {@link #SHAPES}: the keyspace and a name that was added before its release had declared all names. The value is empty. */
+    UNCHECKED('U'),
     /** One row with an empty name, whose value is the default quota. */
     QUOTA('Q');
 

@@ -98,7 +98,7 @@ final class LiveRows<K, V> {
                             .takeUntilOther(reader.disposal())
                             .onBackpressureLatest()
                             .publishOn(access.workers().signals(), 1)
-                            .concatMap(_ -> reader.drain(elements::merge)),
+                            .concatMap(_ -> reader.drain(elements::of)),
                     RowReader::dispose);
         });
     }

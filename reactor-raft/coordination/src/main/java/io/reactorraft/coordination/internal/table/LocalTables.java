@@ -169,16 +169,29 @@ public final class LocalTables implements Tables {
             return access.linearizable()
                     .publishOn(access.workers().cancels()) // reading all rows may take seconds
                     .doOnNext(this::requireFit)
-                    .thenMany(Flux.fromIterable(tables.values())
-                            .flatMap(table -> table.table().recorded())
-                            .<RowType<?>>map(TableSchema::type)
-                            .concatWith(Flux.fromStream(this::messageTypes)))
-                    .flatMap(type -> access.transact(attempt -> {
-                        type.record(attempt);
-                        return null;
-                    }))
+                    .thenMany(Flux.fromStream(this::messageTypes))
+                    .flatMap(this::record)
+                    .then(recordTables(false))
                     .then(Mono.defer(access.feeds()::attach))
-                    .then(Mono.defer(members::updateQuota));
+                    .then(Mono.defer(members::updateQuota))
+                    .then(recordTables(true)); // last, since it may wait for every member
+        });
+    }
+
+    private Mono<Void> recordTables(boolean withUuids) {
+        return Flux.fromIterable(tables.values())
+                .map(LocalRows::table)
+                .filter(table -> table.hasTwoOrders() == withUuids)
+                .flatMap(DeclaredTable::recorded)
+                .flatMap(schema -> record(schema.type()))
+                .then();
+    }
+
+    private Mono<Void> record(RowType<?> type) {
+        return access.transact(attempt -> {
+            type.record(attempt);
+            type.storedName().markChecked(attempt);
+            return null;
         });
     }
 
@@ -186,7 +199,10 @@ public final class LocalTables implements Tables {
         List<TableSchema<?, ?>> schemas = tables.values().stream()
                 .<TableSchema<?, ?>>map(table -> table.table().in(rows))
                 .toList();
-        Stream.concat(schemas.stream().map(TableSchema::type), messageTypes()).forEach(type -> type.requireFit(rows));
+        Stream.concat(schemas.stream().map(TableSchema::type), messageTypes()).forEach(type -> {
+            type.requireFit(rows);
+            type.storedName().checkIfUnchecked(rows);
+        });
         schemas.forEach(schema -> schema.requireReadable(rows));
         timers.requireReadable(rows);
         outbox.requireReadable(rows);

@@ -9,9 +9,7 @@ import io.reactorraft.coordination.internal.store.Versioned;
 import io.reactorraft.coordination.table.Row;
 import io.reactorraft.coordination.table.TableChange;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -88,20 +86,13 @@ final class RangeChanges<K, V> {
         return new TableChange<>(kind, null, null, id);
     }
 
-    /** Keeps only the latest change of each row. */
-    List<Supplier<TableChange<K, V>>> merge(List<ReaderBudget.Changes> entries) {
-        Map<ByteString, Change> merged = new LinkedHashMap<>();
-        for (ReaderBudget.Changes entry : entries) {
-            for (Change change : entry.list()) {
-                if (has(change.key())) {
-                    merged.remove(change.key());
-                    merged.put(change.key(), change);
-                }
-            }
-        }
-        List<Supplier<TableChange<K, V>>> elements = new ArrayList<>(merged.size());
-        for (Change change : merged.values()) {
-            String id = elements.size() == merged.size() - 1 ? entries.getLast().id() + suffix : null;
+    /** Only the last element has an id, so that no reader resumes in the middle of a transaction. */
+    List<Supplier<TableChange<K, V>>> of(ReaderBudget.Changes changes) {
+        List<Change> own =
+                changes.list().stream().filter(change -> has(change.key())).toList();
+        List<Supplier<TableChange<K, V>>> elements = new ArrayList<>(own.size());
+        for (Change change : own) {
+            String id = elements.size() == own.size() - 1 ? changes.id() + suffix : null;
             elements.add(() -> change(latest.get(), change.key(), change.value(), id));
         }
         return elements;

@@ -1,9 +1,11 @@
 package io.reactorraft.coordination.internal.table;
 
+import com.google.protobuf.ByteString;
 import io.reactorraft.coordination.internal.state.RowSnapshot;
 import io.reactorraft.coordination.internal.store.Change;
 import java.util.Comparator;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +18,7 @@ import java.util.function.ToLongFunction;
 
 /**
  * Bounds the heap that all readers of this process keep: the old versions of the rows that they list, and the changes that they have not
- * taken. The group cannot wait for a reader, so beyond the budget the readers that have stood still longest are dropped.
+ * taken. The group cannot wait for a reader, so beyond the budget the slowest readers are dropped.
  *
  * <p>The budget is a quarter of the quota, and one old copy of the tables. So a lone listing can end, however much is written meanwhile.
  *
@@ -68,6 +70,19 @@ final class ReaderBudget {
         Changes(StreamId id, List<Change> list) {
             this.id = id;
             this.list = list;
+        }
+
+        /** Keeps only the latest change of each row. */
+        static Changes latestOf(List<Changes> entries) {
+            Map<ByteString, Change> latest = new LinkedHashMap<>();
+            for (Changes entry : entries) {
+                for (Change change : entry.list) {
+                    latest.remove(change.key()); // the map would keep the earlier key, which shares its array with the
+                    // earlier value
+                    latest.put(change.key(), change);
+                }
+            }
+            return new Changes(entries.getLast().id, List.copyOf(latest.values()));
         }
 
         StreamId id() {
@@ -153,7 +168,8 @@ final class ReaderBudget {
         outdatedBytes += bytes;
         long share = shareOfQuota.applyAsLong(rows);
         if (bytesBeyondOneCopy() > share) {
-            Iterator<RowReader<?>> slowest = slowestFirst().iterator();
+            Iterator<RowReader<?>> slowest =
+                    slowestFirst(outdatedBytes - share / 2).iterator();
             while (slowest.hasNext() && bytesBeyondOneCopy() > share / 100 * PERCENT_AFTER_DROPS) {
                 slowest.next().dispose();
             }
@@ -169,12 +185,13 @@ final class ReaderBudget {
                         - pins.firstEntry().getValue().rowBytes;
     }
 
-    private synchronized List<RowReader<?>> slowestFirst() {
-        record Standing(RowReader<?> reader, long since) {}
+    /** Those that have stood still since that time come first. The others come by the age of what they keep, however lively they are. */
+    private synchronized List<RowReader<?>> slowestFirst(long frozenBefore) {
+        record Standing(RowReader<?> reader, long behindSince, long holdsSince) {}
         return readers.stream()
-                .map(reader -> new Standing(reader, reader.behindSince()))
-                .filter(standing -> standing.since != RowReader.UP_TO_DATE)
-                .sorted(Comparator.comparingLong(Standing::since))
+                .map(reader -> new Standing(reader, Math.min(reader.behindSince(), frozenBefore), reader.holdsSince()))
+                .filter(standing -> standing.holdsSince != RowReader.UP_TO_DATE)
+                .sorted(Comparator.comparingLong(Standing::behindSince).thenComparingLong(Standing::holdsSince))
                 .<RowReader<?>>map(Standing::reader)
                 .toList();
     }

@@ -30,12 +30,18 @@ final class RowReader<T> implements Disposable {
     /** What an element takes that is not decoded yet, beside the change that it refers to. */
     private static final int ELEMENT_BYTES = 40;
 
+    /** So many changes may wait behind a subscriber that is moving, before those of the same row are merged. */
+    static final int MIN_CHANGES_TO_COMPACT = 256;
+
     private final ReaderBudget budget;
     private final Sinks.Empty<Void> disposal = Sinks.unsafe().empty();
     private List<ReaderBudget.Changes> waiting = new ArrayList<>();
     private List<ReaderBudget.Changes> taken = List.of();
     private ReaderBudget.@Nullable Pin pin;
     private long takenBytes;
+    private long waitingSince;
+    private volatile int changesUntilCompaction = MIN_CHANGES_TO_COMPACT;
+    private volatile long holdsSince = UP_TO_DATE;
     private volatile @Nullable Iterator<Supplier<T>> current;
     private volatile long behindSince = UP_TO_DATE;
     private volatile boolean isDisposed;
@@ -85,10 +91,16 @@ final class RowReader<T> implements Disposable {
         return behindSince;
     }
 
+    /** Returns the budget's clock of the oldest rows or changes that the reader keeps. */
+    long holdsSince() {
+        return holdsSince;
+    }
+
     /** Begins with a listing, which keeps these rows and so many further bytes in the heap. */
     synchronized void begin(RowSnapshot rows, Stream<Supplier<T>> listing, long bytes) {
         if (!isDisposed) {
             pin = budget.pin(rows);
+            holdsSince = budget.clock();
             setCurrent(listing, bytes);
         }
     }
@@ -104,22 +116,47 @@ final class RowReader<T> implements Disposable {
 
     synchronized void add(ReaderBudget.Changes changes) {
         if (!isDisposed) {
+            long now = budget.clock();
+            waitingSince = waiting.isEmpty() ? now : waitingSince;
+            holdsSince = Math.min(holdsSince, now);
+            behindSince = Math.min(behindSince, now);
             budget.hold(changes);
             budget.charge(REFERENCE_BYTES);
             waiting.add(changes);
-            behindSince = Math.min(behindSince, budget.clock());
+            changesUntilCompaction -= changes.list().size();
         }
     }
 
+    /** Otherwise a hot row would fill the budget behind a long listing, which would then be reset again and again. */
+    private synchronized void compact() {
+        List<ReaderBudget.Changes> all = waiting;
+        if (all.size() > 1) {
+            waiting = new ArrayList<>();
+            long since = waitingSince;
+            add(ReaderBudget.Changes.latestOf(all));
+            waitingSince = since;
+            release(all);
+        }
+        changesUntilCompaction = MIN_CHANGES_TO_COMPACT
+                + (waiting.isEmpty() ? 0 : waiting.getFirst().list().size());
+    }
+
+    private void release(List<ReaderBudget.Changes> all) {
+        all.forEach(budget::release);
+        budget.charge(-(long) all.size() * REFERENCE_BYTES);
+    }
+
     /** Emits what waits, and completes when nothing does. */
-    Flux<T> drain(Function<List<ReaderBudget.Changes>, List<Supplier<T>>> merge) {
+    Flux<T> drain(Function<ReaderBudget.Changes, List<Supplier<T>>> elementsOf) {
         return Flux.generate(sink -> {
             if (current == null) {
                 List<ReaderBudget.Changes> changes = takeWaiting();
                 if (!changes.isEmpty()) {
-                    List<Supplier<T>> merged = merge.apply(changes);
+                    List<Supplier<T>> merged = elementsOf.apply(ReaderBudget.Changes.latestOf(changes));
                     setCurrent(merged.stream(), (long) merged.size() * ELEMENT_BYTES);
                 }
+            } else if (changesUntilCompaction < 0) {
+                compact();
             }
             Iterator<Supplier<T>> elements = current;
             if (elements == null) {
@@ -140,6 +177,7 @@ final class RowReader<T> implements Disposable {
         if (!waiting.isEmpty()) {
             taken = waiting;
             waiting = new ArrayList<>();
+            changesUntilCompaction = MIN_CHANGES_TO_COMPACT;
         }
         return taken;
     }
@@ -150,11 +188,12 @@ final class RowReader<T> implements Disposable {
             budget.release(pin);
             pin = null;
         }
-        taken.forEach(budget::release);
-        budget.charge(-takenBytes - (long) taken.size() * REFERENCE_BYTES);
+        release(taken);
+        budget.charge(-takenBytes);
         taken = List.of();
         takenBytes = 0;
         behindSince = waiting.isEmpty() ? UP_TO_DATE : budget.clock();
+        holdsSince = waiting.isEmpty() ? UP_TO_DATE : waitingSince;
     }
 
     /** Completes when the reader is disposed, on that thread. */

@@ -22,7 +22,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,22 +37,14 @@ final class RowType<V> {
     private final StoredShape shape;
     private final long shapeId;
     private final byte[] shapes;
-    private final Consumer<RowSnapshot> requireNewName;
+    private final StoredNames.Name storedName;
     private final Set<Long> takenOver = ConcurrentHashMap.newKeySet();
     private final Map<Long, RowCodec.LaterRows<V>> laterRows = new ConcurrentHashMap<>();
     private volatile long recordedInEpoch;
 
-    /**
-     * @param description names the type in messages
-     * @param requireNewName throws if this release must not begin a name that the group has never had
-     */
-    RowType(
-            byte[] name,
-            String description,
-            Codec<V> codec,
-            List<KeyColumn> key,
-            Consumer<RowSnapshot> requireNewName) {
-        this.requireNewName = requireNewName;
+    /** @param description names the type in messages */
+    RowType(byte[] name, String description, Codec<V> codec, List<KeyColumn> key, StoredNames.Name storedName) {
+        this.storedName = storedName;
         this.description = description;
         this.codec = codec;
         this.shape = StoredShape.newBuilder()
@@ -62,6 +53,10 @@ final class RowType<V> {
                 .build();
         this.shapeId = Digest.of(SHAPE_DOMAIN).add(shape.toByteString()).value();
         this.shapes = Keyspace.SHAPES.key(name);
+    }
+
+    StoredNames.Name storedName() {
+        return storedName;
     }
 
     Codec<V> codec() {
@@ -88,7 +83,7 @@ final class RowType<V> {
         if (!isRecorded(rows)) {
             TreeRange recorded = Span.under(shapes).in(rows.tree());
             if (recorded.count() == 0) {
-                requireNewName.accept(rows);
+                storedName.requireNothingLeftBehind(rows);
             }
             recorded.ascending().forEach(this::requireTakeover);
         }
@@ -130,7 +125,11 @@ final class RowType<V> {
     void record(Attempt attempt) {
         if (!isRecorded(attempt.snapshot()) && attempt.get(keyOf(shapeId)) == null) {
             requireFit(attempt.snapshot());
-            attempt.list(Span.under(shapes), Integer.MAX_VALUE, false).forEach(this::requireTakeover);
+            List<StoreView.Entry> earlier = attempt.list(Span.under(shapes), Integer.MAX_VALUE, false);
+            earlier.forEach(this::requireTakeover);
+            if (earlier.isEmpty()) {
+                storedName.noteAdded(attempt);
+            }
             attempt.put(keyOf(shapeId), shape.toByteString());
         }
     }

@@ -1,5 +1,6 @@
 package io.reactorraft.coordination.internal.table;
 
+import com.google.protobuf.ByteString;
 import io.reactorraft.coordination.internal.state.RowSnapshot;
 import io.reactorraft.coordination.internal.store.SortedTree;
 import io.reactorraft.coordination.table.ShapeException;
@@ -7,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -20,10 +20,49 @@ final class StoredNames {
     private final Set<String> retired = ConcurrentHashMap.newKeySet();
     private volatile boolean isComplete;
 
-    /** Returns the check for a group that has never had this name. */
-    Consumer<RowSnapshot> declare(Keyspace kind, String name) {
+    /** A name that this release declares. */
+    final class Name {
+        private final Keyspace kind;
+        private final String text;
+
+        private Name(Keyspace kind, String text) {
+            this.kind = kind;
+            this.text = text;
+        }
+
+        /** Throws if this release must not add the name. */
+        void requireNothingLeftBehind(RowSnapshot rows) {
+            List<String> omitted = isComplete ? omitted(rows.tree(), kind) : List.of();
+            if (!omitted.isEmpty()) {
+                throw refusal(kind, text, omitted);
+            }
+        }
+
+        /** A bean may write while others have yet to declare their tables. The name then counts as new until a start has checked it. */
+        void noteAdded(Attempt attempt) {
+            if (!isComplete && !omitted(attempt.snapshot().tree(), kind).isEmpty()) {
+                attempt.put(uncheckedKey(), ByteString.EMPTY);
+            }
+        }
+
+        void checkIfUnchecked(RowSnapshot rows) {
+            if (rows.tree().get(uncheckedKey()) != null) {
+                requireNothingLeftBehind(rows);
+            }
+        }
+
+        void markChecked(Attempt attempt) {
+            attempt.remove(uncheckedKey());
+        }
+
+        private byte[] uncheckedKey() {
+            return Keyspace.SHAPES.key(Keyspace.UNCHECKED.key(kind.key(text)));
+        }
+    }
+
+    Name declare(Keyspace kind, String name) {
         declared.computeIfAbsent(kind, _ -> ConcurrentHashMap.newKeySet()).add(name);
-        return rows -> requireNothingLeftBehind(rows.tree(), kind, name);
+        return new Name(kind, name);
     }
 
     void retire(String name) {
@@ -48,28 +87,25 @@ final class StoredNames {
         return Keyspace.namesUnder(tree, Keyspace.SHAPES.key(kind.all().from()));
     }
 
-    private void requireNothingLeftBehind(SortedTree tree, Keyspace kind, String added) {
-        if (!isComplete) {
-            return;
-        }
-        List<String> omitted = recorded(tree, kind).stream()
+    private List<String> omitted(SortedTree tree, Keyspace kind) {
+        return recorded(tree, kind).stream()
                 .filter(name -> !isDeclared(kind, name) && !retired.contains(name) && isStored(tree, kind, name))
                 .toList();
-        if (omitted.isEmpty()) {
-            return;
-        }
+    }
+
+    private static ShapeException refusal(Keyspace kind, String added, List<String> omitted) {
         String first = omitted.getFirst();
         String lines =
                 omitted.stream().map(name -> "tables.retire(\"" + name + "\");").collect(Collectors.joining(" "));
         String noun = kind == Keyspace.TIMERS ? "timer" : "event";
-        throw new ShapeException(
+        return new ShapeException(
                 kind == Keyspace.ROWS
                         ? "This release adds the table '" + added + "', and does not declare " + omitted
                                 + ", whose rows it would leave" + " behind. If it is the same table, keep the name '"
                                 + first + "'. If those rows are no longer needed, add: " + lines
                         : "This release adds the " + noun + " '" + added + "', and has no method for the stored " + noun
                                 + "s " + omitted + ". If the class was renamed, give it @StoredName(\"" + first
-                                + "\"). If they may be dropped, add: " + lines,
+                                + "\"). If no instance needs them, so that they may be dropped, add: " + lines,
                 null);
     }
 

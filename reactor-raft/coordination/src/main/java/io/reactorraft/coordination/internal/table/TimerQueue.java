@@ -119,6 +119,7 @@ final class TimerQueue {
         return Flux.fromIterable(timers)
                 .flatMapDelayError(timer -> run(timer, isLogged), MAX_AT_ONCE, 1)
                 .then()
+                .takeUntilOther(access.host().workEnds())
                 .cache() // slow timers go on after the round
                 .take(MAX_ROUND, access.workers().signals());
     }

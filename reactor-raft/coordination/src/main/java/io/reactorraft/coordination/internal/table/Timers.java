@@ -61,7 +61,7 @@ final class Timers {
         // Rounded up, so that a timer never runs early.
         long dueMillis = time.plusNanos(TimeUnit.MILLISECONDS.toNanos(1) - 1).toEpochMilli();
         StoredMessage replaced = find(attempt, id);
-        if (replaced != null && !replaced.getType().equals(bound.name())) {
+        if (replaced != null && !replaced.getType().equals(bound.name()) && !methods.isRetired(replaced.getType())) {
             throw new IllegalArgumentException(
                     "the id of this timer of the class " + bound.name() + " belongs to a timer of the class "
                             + replaced.getType() + ": give each its own id, or call tx.cancel first");

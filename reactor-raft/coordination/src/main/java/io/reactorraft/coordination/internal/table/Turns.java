@@ -93,6 +93,11 @@ final class Turns {
         return Math.max(runNanos / SETTLING_SHARE, Math.min(quickTurnNanos(), runNanos) / 2);
     }
 
+    /** Returns a bound for {@link #settlingNanos} and the round trip before it. */
+    static long maxSettlingNanos(long runNanos) {
+        return runNanos / SETTLING_SHARE + MAX_TURN.toNanos() / 2;
+    }
+
     /** Notes the verdicts on a batch of any instance. Returns whether a claim has ended. */
     boolean applied(RowUpdate update, long nowNanos) {
         TableBatch batch = update.batch();
@@ -112,11 +117,21 @@ final class Turns {
             TableTransaction loser = batch.getTransactions(i);
             // One that has built on other transactions of its batch runs behind them again, in their turn.
             if (loser.hasTurn() && hasLost(update, i) && loser.getWritesCount() > 0 && loser.getAfterCount() == 0) {
-                add(next, claimOnReads(next, batch.getProposer(), loser, nowNanos));
+                Claim added = claimOnReads(next, batch.getProposer(), loser, nowNanos);
+                // Slow timers do not line up, or a request would wait for their whole backlog.
+                if (!added.isSlow
+                        || !loser.getTurn().getIsTimer()
+                        || next.stream().noneMatch(claim -> holdsUp(claim, added, loser))) {
+                    add(next, added);
+                }
             }
         }
         claims = List.copyOf(next);
         return hasEnded;
+    }
+
+    private static boolean holdsUp(Claim claim, Claim added, TableTransaction loser) {
+        return claim.isSlow && !claim.isOf(added.proposer, added.owner) && claim.isWrittenBy(loser);
     }
 
     private static boolean hasLost(RowUpdate update, int transaction) {

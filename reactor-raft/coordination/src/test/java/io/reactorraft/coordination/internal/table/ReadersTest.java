@@ -146,6 +146,23 @@ class ReadersTest {
     }
 
     @Test
+    void aHotRowDoesNotResetASubscriberThatIsSlowButMoving() {
+        rewriteAll(0);
+        Runnable writeHotRow = () -> complete(Flux.range(0, RowReader.MIN_CHANGES_TO_COMPACT + 1)
+                .flatMap(i -> texts.put(0, "hot"), RowReader.MIN_CHANGES_TO_COMPACT)
+                .then(texts.get(0)));
+        StepVerifier.Step<TableChange.Kind> steps =
+                StepVerifier.create(texts.changes().map(TableChange::kind), 1).expectNext(TableChange.Kind.RESET);
+        for (int i = 0; i < ROWS; i++) {
+            steps = steps.then(writeHotRow).thenRequest(1).expectNext(TableChange.Kind.PUT);
+        }
+        steps.thenRequest(2)
+                .expectNext(TableChange.Kind.SYNCED, TableChange.Kind.PUT)
+                .thenCancel()
+                .verify(PATIENCE);
+    }
+
+    @Test
     void aFrozenStreamIsResetWhileAnotherContinues() {
         rewriteAll(0);
         Queue<TableChange.Kind> lively = new ConcurrentLinkedQueue<>();

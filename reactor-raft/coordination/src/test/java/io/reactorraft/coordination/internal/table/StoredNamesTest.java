@@ -92,6 +92,16 @@ class StoredNamesTest {
         assertThat(group.status().rows()).containsEntry("seats", 1).containsEntry("seat", 1);
     }
 
+    @Test
+    void aWriteBeforeTheStartDoesNotHideARenamedTable() {
+        complete(withTables("seats").table("seats", Integer.class, Long.class).put(1, 1L));
+        complete(withTables("seat").table("seat", Integer.class, Long.class).put(1, 1L));
+        refused(withTables("seat").verify(), ShapeException.class, "[seats]");
+
+        complete(withTables("seat", "seats").verify());
+        complete(withTables("seat").verify());
+    }
+
     private void store(Consumer<Tx> function) {
         complete(withMethods(Paid.class, Mono.never()).execute(function));
     }

@@ -123,6 +123,16 @@ class TurnsTest {
     }
 
     @Test
+    void aRequestWaitsForOneSlowTimerAndNotForTheirBacklog() {
+        List<TableTransaction.Builder> timers = List.of(again(7, SLOW_RUN, "x"), again(8, SLOW_RUN, "x"));
+        timers.forEach(timer -> timer.getTurnBuilder().setIsTimer(true));
+        timers.forEach(timer -> applied("timers", timer, false));
+        assertThat(mayWrite("x")).isEmpty();
+        applied("timers", timers.getFirst(), true);
+        assertThat(mayWrite("x")).hasSize(3);
+    }
+
+    @Test
     void claimsAreBounded() {
         IntStream.rangeClosed(1, Turns.MAX_CLAIMS + 1).forEach(i -> applied("a", writing("key " + i), false));
         assertThat(mayWrite("key " + Turns.MAX_CLAIMS)).containsExactly("a");
