@@ -6,7 +6,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * What an operator can see and change in the tables. Only {@link #put} needs the classes of a table. An unknown table or an unfit key or
+ * What an operator can see and change in the tables. Only {@link #put} and {@link #storedKeys} need the classes of a table. An unknown table or an unfit key or
  * row is an {@link IllegalArgumentException}. Other errors are those of {@link Tables}.
  */
 public interface TablesAdmin {
@@ -36,9 +36,7 @@ public interface TablesAdmin {
      * Emits, for each key, the text under which {@link #put} would store it. Two spellings of one key, such as a UUID in upper and in lower
      * case, give the same text. Nothing is written.
      */
-    default Mono<List<List<String>>> storedKeys(String table, List<List<String>> keys) {
-        return Mono.just(keys);
-    }
+    Mono<List<List<String>>> storedKeys(String table, List<List<String>> keys);
 
     /** Removes a row, and emits whether there was one. */
     Mono<Boolean> remove(String table, List<String> key);

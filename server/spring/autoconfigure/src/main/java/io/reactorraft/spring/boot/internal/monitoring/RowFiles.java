@@ -7,7 +7,7 @@ import io.reactorraft.RaftException;
 import io.reactorraft.coordination.table.ShapeException;
 import io.reactorraft.coordination.table.TablesAdmin;
 import io.reactorraft.coordination.table.TablesAdmin.StoredRow;
-import io.reactorraft.spring.boot.internal.monitoring.RowReader.Line;
+import io.reactorraft.spring.boot.internal.monitoring.RowParser.Line;
 import io.reactorraft.spring.boot.internal.properties.BackupProperties;
 import java.io.IOException;
 import java.io.Writer;
@@ -94,8 +94,8 @@ final class RowFiles {
 
     private void putAll(FileChannel in) throws IOException {
         try {
-            RowReader.read(in, this::add);
-        } catch (RowReader.UnreadableException unreadable) {
+            RowParser.read(in, this::add);
+        } catch (RowParser.UnreadableException unreadable) {
             commit();
             line = unreadable.line;
             throw unreadable;

@@ -20,7 +20,7 @@ import tools.jackson.core.json.JsonFactory;
 
 /**
  * A row as one line of JSON: {@code {"key":["acme","7"],"value":{…}}}. The value passes as it is stored, so no number loses a digit. A value
- * that {@link RowReader} would not give back unchanged is written as {@code "base64"}. The components of a key are always strings, because
+ * that {@link RowParser} would not give back unchanged is written as {@code "base64"}. The components of a key are always strings, because
  * JavaScript and jq round large numbers.
  */
 final class RowLines {

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.reactorraft.coordination.table.TablesAdmin.StoredRow;
-import io.reactorraft.spring.boot.internal.monitoring.RowReader.Line;
+import io.reactorraft.spring.boot.internal.monitoring.RowParser.Line;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The files of an import, as tools and people write them. In the JSON here, a single quote stands for a double quote. */
 @SuppressWarnings("NullAway.Init") // JUnit sets the directory
-class RowReaderTest {
+class RowParserTest {
     private static final String GOOD = "{'key':['1'],'value':1}\n";
 
     @TempDir
@@ -40,7 +40,7 @@ class RowReaderTest {
     private List<StoredRow> read(byte[] content) throws IOException {
         lines.clear();
         try (FileChannel file = FileChannel.open(Files.write(directory.resolve("rows"), content))) {
-            RowReader.read(file, lines::add);
+            RowParser.read(file, lines::add);
         }
         return lines.stream().map(Line::row).toList();
     }
@@ -178,7 +178,7 @@ class RowReaderTest {
     }
 
     private void assertRefused(byte[] content, int line, String cause) {
-        assertThatExceptionOfType(RowReader.UnreadableException.class)
+        assertThatExceptionOfType(RowParser.UnreadableException.class)
                 .isThrownBy(() -> read(content))
                 .withMessageContaining(cause)
                 .satisfies(refused -> assertThat(refused.line).isEqualTo(line));

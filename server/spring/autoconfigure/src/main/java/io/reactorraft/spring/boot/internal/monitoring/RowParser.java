@@ -27,7 +27,7 @@ import tools.jackson.core.exc.StreamConstraintsException;
  * Reads the rows of a file one at a time, in any layout: one after the other, in arrays, or in the pages of {@link TablesEndpoint}. The parser
  * only finds where a value begins and ends. The value's bytes come from the file, so nothing in it is converted. For one thread.
  */
-final class RowReader {
+final class RowParser {
     private static final String FORM = "{\"key\":[...],\"value\":...}";
     private static final String NOT_UTF_8 = "it is not UTF-8: save the file with that encoding, and unpacked";
 
@@ -57,7 +57,7 @@ final class RowReader {
     /** Where the row begins that is being read, or null between rows. */
     private @Nullable TokenStreamLocation start;
 
-    private RowReader(FileChannel file, JsonParser parser, Consumer<Line> rows) {
+    private RowParser(FileChannel file, JsonParser parser, Consumer<Line> rows) {
         this.file = file;
         this.parser = parser;
         this.rows = rows;
@@ -71,7 +71,7 @@ final class RowReader {
         var bytes = new SequenceInputStream(
                 StreamUtils.nonClosing(Channels.newInputStream(file)), new ByteArrayInputStream(new byte[] {' '}));
         try (JsonParser parser = RowLines.FILES.createParser(ObjectReadContext.empty(), bytes)) {
-            new RowReader(file, parser, rows).readAll();
+            new RowParser(file, parser, rows).readAll();
         } catch (JacksonException noKnownEncoding) {
             throw new UnreadableException(1, NOT_UTF_8);
         }
