@@ -32,3 +32,21 @@ groups:
           summary: "The tables of {{ $labels.job }} take {{ $value | humanizePercentage }} of their quota"
           action: "See in /actuator/rafttables whether rows, events or idempotency keys have grown. Remove rows, shorten reactor-raft.tables.idempotency-window, or raise reactor-raft.tables.quota on all instances, to less than half of the heap."
           runbook_url: "{{ $externalLabels.raft_repository_url }}server/docs/operating/troubleshooting.md#rafttablesarenearlyfull"
+      - alert: RaftTableRowsAreUnreadable
+        expr: raft_tables_unreadable_rows > 0
+        for: 5m
+        labels:
+          severity: page
+        annotations:
+          summary: "{{ $labels.instance }} cannot read some rows"
+          action: "Look at unreadableRows in /actuator/rafttables on that instance. Deploy the release that wrote the rows, or replace or remove them there."
+          runbook_url: "{{ $externalLabels.raft_repository_url }}server/docs/operating/troubleshooting.md#rafttablerowsareunreadable"
+      - alert: RaftTablesOutgrowTheHeap
+        expr: raft_tables_heap_too_small > 0
+        for: 5m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "The tables take more than half of the heap of {{ $labels.instance }}"
+          action: "Raise -Xmx on that instance to at least twice the tables' size plus the application's own needs, or remove rows."
+          runbook_url: "{{ $externalLabels.raft_repository_url }}server/docs/operating/troubleshooting.md#rafttablesoutgrowtheheap"

@@ -67,6 +67,10 @@ tests:
       - {series: 'raft_tables_backlog_failing{job="hall", instance="b", kind="timers"}', values: 1x10}
       - {series: 'raft_tables_backlog_delay_seconds{job="hall", instance="a", kind="timers"}', values: 0x10}
       - {series: 'raft_tables_backlog_delay_seconds{job="hall", instance="b", kind="timers"}', values: 0+60x10}
+      - {series: 'raft_tables_unreadable_rows{job="hall", instance="a"}', values: 0x10}
+      - {series: 'raft_tables_unreadable_rows{job="hall", instance="b"}', values: 2x10}
+      - {series: 'raft_tables_heap_too_small{job="hall", instance="a"}', values: 1x10}
+      - {series: 'raft_tables_heap_too_small{job="hall", instance="b"}', values: 0x10}
       - {series: 'raft_tables_size_bytes{job="hall", instance="a"}', values: 90x10}
       - {series: 'raft_tables_quota_bytes{job="hall", instance="a"}', values: 100x10}
       - {series: 'raft_tables_size_bytes{job="shop", instance="a"}', values: 70x10}
@@ -98,3 +102,19 @@ tests:
               summary: The tables of hall take 90% of their quota
               action: "See in /actuator/rafttables whether rows, events or idempotency keys have grown. Remove rows, shorten reactor-raft.tables.idempotency-window, or raise reactor-raft.tables.quota on all instances, to less than half of the heap."
               runbook_url: "server/docs/operating/troubleshooting.md#rafttablesarenearlyfull"
+      - eval_time: 6m
+        alertname: RaftTableRowsAreUnreadable
+        exp_alerts:
+          - exp_labels: {severity: page, job: hall, instance: b}
+            exp_annotations:
+              summary: b cannot read some rows
+              action: "Look at unreadableRows in /actuator/rafttables on that instance. Deploy the release that wrote the rows, or replace or remove them there."
+              runbook_url: "server/docs/operating/troubleshooting.md#rafttablerowsareunreadable"
+      - eval_time: 6m
+        alertname: RaftTablesOutgrowTheHeap
+        exp_alerts:
+          - exp_labels: {severity: ticket, job: hall, instance: a}
+            exp_annotations:
+              summary: The tables take more than half of the heap of a
+              action: "Raise -Xmx on that instance to at least twice the tables' size plus the application's own needs, or remove rows."
+              runbook_url: "server/docs/operating/troubleshooting.md#rafttablesoutgrowtheheap"
