@@ -18,35 +18,41 @@ import reactor.core.scheduler.Schedulers;
 /** The idle streams and the frozen readers of one member, which last as long as its process. Thread-safe. */
 final class ReaderCrowd {
     private static final int RANGE_ROWS = 1_000;
+    private static final int KINDS = 10;
 
     private final Table<Integer, ?> busy;
     private final Table<Integer, ?> quiet;
     private final int rows;
+    private final Duration stay;
     private final AtomicLong idle = new AtomicLong();
     private final AtomicLong idleEnded = new AtomicLong();
     private final AtomicLong frozen = new AtomicLong();
     private final AtomicLong replaced = new AtomicLong();
     private volatile @Nullable String recentId;
 
-    /** @param busy has the keys from 0 to {@code rows}, which are rewritten */
-    ReaderCrowd(Table<Integer, ?> busy, Table<Integer, ?> quiet, int rows) {
+    /**
+     * @param busy has the keys from 0 to {@code rows}, which are rewritten
+     * @param stay after this time, half of the frozen readers leave and are replaced. The others stay until they fail
+     */
+    ReaderCrowd(Table<Integer, ?> busy, Table<Integer, ?> quiet, int rows, Duration stay) {
         this.busy = busy;
         this.quiet = quiet;
         this.rows = rows;
+        this.stay = stay;
     }
 
-    /** Opens the readers at a steady pace in the background. */
-    void arrive(int idleStreams, int frozenReaders, Duration time) {
+    /** Opens the readers in the background, at a steady pace over the time of one stay. */
+    void arrive(int idleStreams, int frozenReaders) {
         busy.changes()
                 .filter(change -> change.id() != null)
                 .subscribe(change -> recentId = change.id(), _ -> idleEnded.incrementAndGet());
         for (int i = 0; i < idleStreams; i++) {
             int number = i;
-            after(time.multipliedBy(i).dividedBy(idleStreams), () -> openIdle(number));
+            after(stay.multipliedBy(i).dividedBy(idleStreams), () -> openIdle(number));
         }
         for (int i = 0; i < frozenReaders; i++) {
             int number = i;
-            after(time.multipliedBy(i).dividedBy(frozenReaders), () -> openFrozen(number));
+            after(stay.multipliedBy(i).dividedBy(frozenReaders), () -> openFrozen(number));
         }
     }
 
@@ -68,7 +74,7 @@ final class ReaderCrowd {
         int from = TablesMember.random(rows);
         Predicate<TableChange<?, ?>> isSynced = change -> change.kind() == TableChange.Kind.SYNCED;
         Predicate<TableChange<?, ?>> isRow = change -> change.kind() == TableChange.Kind.PUT;
-        switch (number % 10) {
+        switch (number % KINDS) {
             case 0 -> freeze(number, busy.list(), _ -> true);
             case 1, 2 -> freeze(number, busy.changes(), isRow);
             case 3, 4 -> freeze(number, busy.changes(null), isRow);
@@ -80,7 +86,9 @@ final class ReaderCrowd {
 
     private <T> void freeze(int number, Flux<T> elements, Predicate<? super T> isLast) {
         frozen.incrementAndGet();
-        elements.subscribe(new BaseSubscriber<T>() {
+        // A reader that the budget has dropped hears nothing until it asks again. So without leavers, soon none would
+        // hold anything.
+        (number / KINDS % 2 == 0 ? elements.take(stay) : elements).subscribe(new BaseSubscriber<T>() {
             @Override
             protected void hookOnSubscribe(Subscription subscription) {
                 request(1);

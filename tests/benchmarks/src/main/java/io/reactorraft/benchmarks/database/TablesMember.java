@@ -163,8 +163,8 @@ public final class TablesMember {
                 return textOf(Objects.requireNonNull(slow).end());
             }
             case "crowd" -> {
-                crowd = new ReaderCrowd(accounts, quiet, numbers[2]);
-                crowd.arrive(numbers[0], numbers[1], Duration.ofSeconds(numbers[3]));
+                crowd = new ReaderCrowd(accounts, quiet, numbers[2], Duration.ofSeconds(numbers[3]));
+                crowd.arrive(numbers[0], numbers[1]);
             }
             case "crowd-counts" -> {
                 return textOf(Objects.requireNonNull(crowd).counts());
