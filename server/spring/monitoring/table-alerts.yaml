@@ -30,7 +30,7 @@ groups:
           severity: ticket
         annotations:
           summary: "The tables of {{ $labels.job }} take {{ $value | humanizePercentage }} of their quota"
-          action: "See in /actuator/rafttables whether rows, events or idempotency keys have grown. Remove rows, shorten reactor-raft.tables.idempotency-window, or raise reactor-raft.tables.quota on all instances, to less than half of the heap."
+          action: "See in /actuator/rafttables whether rows, events or idempotency keys have grown. Remove rows, shorten reactor-raft.tables.idempotency-window, or raise reactor-raft.tables.quota on all instances, to at most a third of the heap."
           runbook_url: "{{ $externalLabels.raft_repository_url }}server/docs/operating/troubleshooting.md#rafttablesarenearlyfull"
       - alert: RaftTableRowsAreUnreadable
         expr: raft_tables_unreadable_rows > 0
@@ -48,5 +48,5 @@ groups:
           severity: ticket
         annotations:
           summary: "The tables take more than half of the heap of {{ $labels.instance }}"
-          action: "Raise -Xmx on that instance to at least twice the tables' size plus the application's own needs, or remove rows."
+          action: "Raise -Xmx on that instance to at least three times the tables' size plus the application's own needs, or remove rows."
           runbook_url: "{{ $externalLabels.raft_repository_url }}server/docs/operating/troubleshooting.md#rafttablesoutgrowtheheap"

@@ -100,7 +100,7 @@ tests:
           - exp_labels: {severity: ticket, job: hall}
             exp_annotations:
               summary: The tables of hall take 90% of their quota
-              action: "See in /actuator/rafttables whether rows, events or idempotency keys have grown. Remove rows, shorten reactor-raft.tables.idempotency-window, or raise reactor-raft.tables.quota on all instances, to less than half of the heap."
+              action: "See in /actuator/rafttables whether rows, events or idempotency keys have grown. Remove rows, shorten reactor-raft.tables.idempotency-window, or raise reactor-raft.tables.quota on all instances, to at most a third of the heap."
               runbook_url: "server/docs/operating/troubleshooting.md#rafttablesarenearlyfull"
       - eval_time: 6m
         alertname: RaftTableRowsAreUnreadable
@@ -116,5 +116,5 @@ tests:
           - exp_labels: {severity: ticket, job: hall, instance: a}
             exp_annotations:
               summary: The tables take more than half of the heap of a
-              action: "Raise -Xmx on that instance to at least twice the tables' size plus the application's own needs, or remove rows."
+              action: "Raise -Xmx on that instance to at least three times the tables' size plus the application's own needs, or remove rows."
               runbook_url: "server/docs/operating/troubleshooting.md#rafttablesoutgrowtheheap"

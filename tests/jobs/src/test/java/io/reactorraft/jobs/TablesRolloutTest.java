@@ -103,15 +103,12 @@ class TablesRolloutTest {
     @MethodSource("upgrades")
     void anUpgradeOfTheLibrariesAndItsRollbackLoseNothing(String mode, int boot) {
         Release old = compile(1, Map.of(), ReleasedLibraries.latest().onBoot(boot), directory);
-        // As the changelog says, the upgrade adds the caller and keeps the key.
-        Release upgraded =
-                compile(1, Map.of("once(tenant, id,", "once(tenant, tenant + \"/\" + id,"), Build.TODAY, directory);
         try (Places places = mode.equals("database") ? Places.inDatabase(directory) : Places.fixed(directory);
                 FlagServers servers = new FlagServers(places)) {
             servers.startAll(old);
             try (Tenant tenant = new Tenant("north", servers)) {
                 check(servers, List.of(tenant));
-                for (Release next : List.of(upgraded, old)) {
+                for (Release next : List.of(release(1), old)) {
                     for (int place = 0; place < places.size(); place++) {
                         servers.replace(place, next);
                         if (place == 0) { // each build leads the other

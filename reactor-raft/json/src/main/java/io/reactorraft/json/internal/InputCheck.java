@@ -2,11 +2,14 @@ package io.reactorraft.json.internal;
 
 import java.math.BigDecimal;
 import java.time.LocalDateTime;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class InputCheck {
 
     private static final int MAX_QUOTED = 100;
+    private static final Pattern TIME = Pattern.compile("\\d{4}-\\d\\d-\\d\\d(T\\d\\d:\\d\\d(:\\d\\d)?)?");
     private static final Pattern NUMBER = Pattern.compile("-?\\d{1,100}(\\.\\d{1,100})?([eE][-+]?\\d{1,4})?");
 
     private final JsonSchema schema;
@@ -136,8 +140,11 @@ final class InputCheck {
         List<Object> kept = lost.keySet().stream().filter(gained::containsKey).toList();
         kept.forEach(lost::remove);
         kept.forEach(gained::remove);
-        if (gained.isEmpty()) {
+        if (gained.isEmpty() && stored.values().size() < given.values().size()) {
             return; // the class leaves such values out
+        }
+        if (gained.isEmpty()) {
+            gained.putAll(byMeaning(stored)); // a value may have become that of a sibling
         }
         boolean hasOtherText = gained.values().stream().anyMatch(String.class::isInstance);
         boolean dropsZone = LocalDateTime.class.getName().equals(given.node().get(JsonSchema.LEAF));
@@ -145,11 +152,25 @@ final class InputCheck {
             boolean isSame = value instanceof String text
                     && (NUMBER.matcher(text).matches()
                             ? gained.containsKey(meaningOf(new BigDecimal(text)))
-                            : hasOtherText && !(dropsZone && text.endsWith("Z")));
+                            : hasOtherText && !(dropsZone && text.endsWith("Z")) && !isImpossibleTime(text));
             if (value != null && !isSame) {
                 throw new IllegalArgumentException(path + " is " + quote(value) + ", and would be stored as "
                         + quote(gained.values().iterator().next()) + ". Write it as it is to be stored");
             }
+        }
+    }
+
+    /** Jackson reads 30 February as a {@code Date} in March. */
+    private static boolean isImpossibleTime(String text) {
+        Matcher parts = TIME.matcher(text);
+        try {
+            if (parts.lookingAt()) {
+                DateTimeFormatter.ISO_LOCAL_DATE_TIME.parse(
+                        parts.group(1) == null ? parts.group() + "T00:00" : parts.group());
+            }
+            return false;
+        } catch (DateTimeParseException impossible) {
+            return true;
         }
     }
 

@@ -57,6 +57,19 @@ class InputCheckTest {
                 .isEqualTo(new Lot(null, "vase", 900));
     }
 
+    record Clamped(int count) {
+        Clamped {
+            count = Math.max(0, count);
+        }
+    }
+
+    record Counts(List<Clamped> all) {}
+
+    @Test
+    void aValueThatWouldBecomeThatOfASiblingIsRefused() {
+        isRefused(Counts.class, "{'all':[{'count':0},{'count':-5}]}", "-5", "would be stored as");
+    }
+
     record Times(Instant at, Date date, OffsetDateTime local, Map<Instant, Duration> spans) {}
 
     @Test
@@ -72,6 +85,7 @@ class InputCheckTest {
         assertThat(read(Instant.class, "'2027-01-08T07:00:00.000000-0500'")).isEqualTo(NOON);
         assertThat(read(Instant.class, "'2027-01-08T13:00:00+01'")).isEqualTo(NOON);
         isRefused(Instant.class, "'2027-02-30T13:00:00+01:00'", "2027-02-30");
+        isRefused(Date.class, "'2027-02-30T12:00:00Z'", "2027-02-30");
         isRefused(LocalDateTime.class, "'2027-01-08T12:00:00Z'", "would be stored as");
         isRefused(Date.class, "'2027-01-08T13:00:00.000001+01:00'", "does not fit a Date");
     }

@@ -281,7 +281,8 @@ final class Attempt implements RowSource {
                 : FRAME_BYTES + write.getKey().size() + write.getValue().size();
     }
 
-    private void grow(int more) {
+    /** Counts bytes against the limit of the transaction. */
+    void grow(int more) {
         if (bytes + more > Transactions.MAX_BYTES) {
             throw tooLarge("has more than " + Transactions.MAX_BYTES + " bytes");
         }

@@ -85,6 +85,11 @@ public final class LocalTables implements Tables {
         return this;
     }
 
+    /** Whether the quota has refused a transaction, so that a smaller one may succeed at once. */
+    public static boolean isFull(Throwable error) {
+        return Quota.isRefusal(error);
+    }
+
     /** Whether the application has declared no table and no method. */
     public boolean isUnused() {
         return tables.isEmpty() && messageTypes().findAny().isEmpty();

@@ -26,7 +26,8 @@ record Once(Codecs codecs, Duration window) {
         OnceRequest asked = OnceRequest.of(request, codecs);
         if (key == null) {
             R result = first.get();
-            withResult(result, resultType); // an unfit class must also fail in a test that sends no key
+            // An unfit class or too large a result must also fail in a test that sends no key.
+            attempt.grow(withResult(result, resultType).getResult().size());
             return result;
         }
         byte[] bareRow = Keyspace.ONCE.keyOfId("an idempotency key", key);

@@ -110,10 +110,10 @@ final class RowType<V> {
         return laterRowsOf(rows, stored) != null;
     }
 
-    /** Returns the value as this release would write it, if an earlier one wrote it and this one can read it. */
+    /** Returns the value as this release would write it, if it can. An earlier release may have rewritten even a row of this shape. */
     ByteBuffer upToDate(RowSnapshot rows, ByteString stored) {
         try {
-            return shapeOf(stored) == shapeId || isLater(rows, stored)
+            return !(codec instanceof RowCodec) || isLater(rows, stored)
                     ? contentOf(stored)
                     : codec.encode(decode(rows, stored));
         } catch (RuntimeException unreadable) {

@@ -64,6 +64,10 @@ class TableLimitsTest {
         rejected(
                 tx -> IntStream.range(0, Attempt.MAX_KEYS).forEach(i -> tx.get(numbers, i)),
                 "reads more than 10000 keys");
+        refused(
+                tables.once("ada", null, "", String.class, _ -> largest.repeat(6)),
+                RaftException.Rejected.class,
+                "more than 1310720 bytes");
         tables.onEvent(Long.class, (event, id) -> Mono.empty());
         rejected(tx -> LongStream.range(0, Attempt.MAX_KEYS).forEach(tx::emit), "writes more than 10000 keys");
         assertThat(group.status().bytes()).isZero();

@@ -86,7 +86,8 @@ class FlagService {
             @RequestParam long amount,
             @RequestHeader("Idempotency-Key") String id) {
         Key key = new Key(tenant, name);
-        return tables.once(tenant, id, new Use(key, amount), Long.class, tx -> {
+        // Release 0.8 stored the keys with this prefix, which a retry during the upgrade must find.
+        return tables.once(tenant, tenant + "/" + id, new Use(key, amount), Long.class, tx -> {
             Quota quota = tx.get(quotas, key).orElseThrow(() -> new Rejected("there is no such quota"));
             long left = quota.limit() - quota.used();
             if (amount < 1) throw new Rejected("the amount must be positive");

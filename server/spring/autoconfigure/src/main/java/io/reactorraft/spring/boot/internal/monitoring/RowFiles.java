@@ -4,6 +4,7 @@ import static io.reactorraft.spring.boot.internal.monitoring.EndpointAnswers.UNP
 import static java.util.Objects.requireNonNull;
 
 import io.reactorraft.RaftException;
+import io.reactorraft.coordination.internal.table.LocalTables;
 import io.reactorraft.coordination.table.ShapeException;
 import io.reactorraft.coordination.table.TablesAdmin;
 import io.reactorraft.coordination.table.TablesAdmin.StoredRow;
@@ -134,7 +135,8 @@ final class RowFiles {
                 | RaftException.Overloaded
                 | IllegalArgumentException
                 | ShapeException refused) {
-            if (lines.size() == 1) {
+            boolean isBusy = refused instanceof RaftException.Overloaded && !LocalTables.isFull(refused);
+            if (lines.size() == 1 || isBusy) {
                 throw refused;
             }
             put(lines.subList(0, lines.size() / 2));

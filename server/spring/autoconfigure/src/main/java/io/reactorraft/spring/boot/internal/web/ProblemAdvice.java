@@ -67,11 +67,13 @@ public final class ProblemAdvice {
     @Order(Ordered.LOWEST_PRECEDENCE)
     static final class OfTables {
 
-        /** No 503, because waiting does not help. The message names classes, so it goes to the log. */
+        /** No 503, because waiting does not help. The message names classes, so it goes to the log. Its causes may quote keys. */
         @ExceptionHandler(ShapeException.class)
         ResponseEntity<ProblemDetail> answer(Throwable thrown, ShapeException unfit) throws Throwable {
             rethrowIfItHasAStatus(thrown);
-            LOG.error("A request is answered with 500, because this release does not fit the stored data", unfit);
+            LOG.error(
+                    "A request is answered with 500, because this release does not fit the stored data: {}",
+                    unfit.getMessage());
             return problem(
                     HttpStatus.INTERNAL_SERVER_ERROR,
                     IncompatibleData.TYPE,

@@ -51,7 +51,7 @@ class RowFilesTest {
         when(admin.put(any(), any())).then(call -> {
             List<StoredRow> rows = call.getArgument(1);
             return table.size() + rows.size() > ROOM
-                    ? Mono.error(new RaftException.Overloaded("the tables are full", Duration.ZERO))
+                    ? Mono.error(new RaftException.Overloaded("the tables are full: by their quota", Duration.ZERO))
                     : Mono.fromRunnable(() -> table.addAll(rows));
         });
     }
