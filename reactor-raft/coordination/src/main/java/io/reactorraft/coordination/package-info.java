@@ -14,6 +14,7 @@
  *     operator's requests.
  * <li>{@code internal.serving}: the sessions and locks of a server's HTTP clients.
  * <li>{@code internal.table}: the transactions, live rows, timers and outbox of the tables.
+ * <li>{@code internal.commit} and {@code internal.rows}: their queue of transactions, and the stored form of their keys.
  * <li>{@code internal.placement}: moving a leadership to an instance that can run its jobs.
  * <li>{@code internal.leadership}: the calls that run under a leadership, their cancel at a loss, and draining.
  * <li>{@code internal.job}: planning and running jobs, and spreading them over the instances.

@@ -22,11 +22,11 @@ record PackageOrder(String top, List<String> packages, String wiring, List<Strin
                     "coordination",
                     "internal.store internal.backend internal.rules API table internal.state internal.threads internal.replica"
                             + " internal.session internal.lock internal.map internal.job internal.leadership internal.serving"
-                            + " internal.table internal.placement internal.blockhound",
+                            + " internal.rows internal.commit internal.table internal.placement internal.blockhound",
                     "(Local|Remote)?Coordination|BackendAdmin",
                     "internal.placement",
                     "internal.blockhound"),
-            of("json", "API internal", "JacksonRows"),
+            of("json", "API internal.types internal", "JacksonRows"),
             of(
                     "client",
                     "API internal.connection internal.servers internal.calls internal.keys internal.coordination",

@@ -1,6 +1,8 @@
 package io.reactorraft.json.internal;
 
 import io.reactorraft.codec.LossyValueException;
+import io.reactorraft.json.internal.types.JsonTypes;
+import io.reactorraft.json.internal.types.Reflection;
 import java.lang.reflect.Type;
 import java.util.Collection;
 import java.util.List;

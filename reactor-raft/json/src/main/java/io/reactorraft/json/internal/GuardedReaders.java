@@ -4,6 +4,8 @@ import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIdentityInfo;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import io.reactorraft.json.JsonMigration;
+import io.reactorraft.json.internal.types.JsonTypes;
+import io.reactorraft.json.internal.types.Reflection;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;

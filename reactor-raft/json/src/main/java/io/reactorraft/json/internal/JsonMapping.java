@@ -1,6 +1,7 @@
 package io.reactorraft.json.internal;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect;
+import io.reactorraft.json.internal.types.JsonTypes;
 import java.lang.reflect.Type;
 import java.util.function.Supplier;
 import tools.jackson.databind.cfg.ConstructorDetector;

@@ -3,6 +3,7 @@ package io.reactorraft.json.internal;
 import com.fasterxml.jackson.annotation.JsonIdentityInfo;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
+import io.reactorraft.json.internal.types.Reflection;
 import java.io.Serializable;
 import java.math.BigDecimal;
 import java.time.Instant;

@@ -1,6 +1,8 @@
 package io.reactorraft.json.internal;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
+import io.reactorraft.json.internal.types.JsonTypes;
+import io.reactorraft.json.internal.types.Reflection;
 import java.lang.annotation.Annotation;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,6 +1,7 @@
 package io.reactorraft.json.internal;
 
 import io.reactorraft.Codec;
+import io.reactorraft.json.internal.types.JsonTypes;
 import java.lang.reflect.Type;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,7 @@
 package io.reactorraft.json.internal;
 
+import io.reactorraft.json.internal.types.JsonTypes;
+import io.reactorraft.json.internal.types.Reflection;
 import java.util.Objects;
 import java.util.OptionalDouble;
 import java.util.function.Supplier;

@@ -1,6 +1,8 @@
 package io.reactorraft.json.internal;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
+import io.reactorraft.json.internal.types.JsonTypes;
+import io.reactorraft.json.internal.types.Reflection;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;

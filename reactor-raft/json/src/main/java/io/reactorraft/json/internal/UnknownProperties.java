@@ -2,6 +2,7 @@ package io.reactorraft.json.internal;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.reactorraft.json.internal.types.Reflection;
 import java.lang.reflect.Modifier;
 import java.util.Collection;
 import java.util.Set;

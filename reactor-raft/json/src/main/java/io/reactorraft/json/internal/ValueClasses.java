@@ -1,7 +1,9 @@
 package io.reactorraft.json.internal;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
-import io.reactorraft.json.internal.JsonTypes.Reading;
+import io.reactorraft.json.internal.types.JsonTypes;
+import io.reactorraft.json.internal.types.JsonTypes.Reading;
+import io.reactorraft.json.internal.types.Reflection;
 import java.lang.reflect.Field;
 import java.lang.reflect.Type;
 import java.lang.reflect.TypeVariable;

@@ -1,5 +1,6 @@
 package io.reactorraft.json.internal;
 
+import io.reactorraft.json.internal.types.Reflection;
 import java.lang.reflect.Field;
 import java.math.BigDecimal;
 import java.time.temporal.Temporal;

@@ -1,5 +1,7 @@
 package io.reactorraft.json.internal;
 
+import io.reactorraft.json.internal.types.JsonTypes;
+import io.reactorraft.json.internal.types.Reflection;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.net.URL;

@@ -20,6 +20,7 @@ import io.reactorraft.Codec;
 import io.reactorraft.codec.EvolvingCodec;
 import io.reactorraft.codec.ExactCodec;
 import io.reactorraft.json.JsonMigration;
+import io.reactorraft.json.internal.types.JsonTypes;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.OffsetDateTime;

@@ -1,5 +1,6 @@
 package io.reactorraft.coordination.internal.table;
 
+import io.reactorraft.coordination.internal.rows.RowSource;
 import io.reactorraft.coordination.internal.state.RowSnapshot;
 import io.reactorraft.coordination.proto.KeyColumn;
 import java.util.List;

@@ -2,6 +2,8 @@ package io.reactorraft.coordination.internal.table;
 
 import io.reactorraft.RaftException;
 import io.reactorraft.coordination.Election;
+import io.reactorraft.coordination.internal.rows.RowSource;
+import io.reactorraft.coordination.internal.rows.Span;
 import io.reactorraft.coordination.internal.store.StoreView;
 import java.time.Duration;
 import java.util.function.Function;

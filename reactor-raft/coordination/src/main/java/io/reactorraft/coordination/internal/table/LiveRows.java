@@ -1,6 +1,7 @@
 package io.reactorraft.coordination.internal.table;
 
 import io.reactorraft.RaftException;
+import io.reactorraft.coordination.internal.rows.Span;
 import io.reactorraft.coordination.internal.state.RowSnapshot;
 import io.reactorraft.coordination.internal.store.Versioned;
 import io.reactorraft.coordination.table.ShapeException;

@@ -2,6 +2,13 @@ package io.reactorraft.coordination.internal.table;
 
 import com.google.protobuf.ByteString;
 import io.reactorraft.Codec;
+import io.reactorraft.coordination.internal.commit.Attempt;
+import io.reactorraft.coordination.internal.rows.KeyBytes;
+import io.reactorraft.coordination.internal.rows.KeyLayout;
+import io.reactorraft.coordination.internal.rows.Keyspace;
+import io.reactorraft.coordination.internal.rows.RowSource;
+import io.reactorraft.coordination.internal.rows.Span;
+import io.reactorraft.coordination.internal.rows.StreamId;
 import io.reactorraft.coordination.internal.state.RowSnapshot;
 import io.reactorraft.coordination.internal.store.StoreView;
 import io.reactorraft.coordination.proto.KeyColumn;

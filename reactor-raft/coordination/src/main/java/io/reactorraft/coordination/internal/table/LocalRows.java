@@ -1,5 +1,7 @@
 package io.reactorraft.coordination.internal.table;
 
+import io.reactorraft.coordination.internal.rows.KeyLayout;
+import io.reactorraft.coordination.internal.rows.Span;
 import io.reactorraft.coordination.internal.store.StoreView;
 import io.reactorraft.coordination.internal.store.TreeRange;
 import io.reactorraft.coordination.table.Row;

@@ -2,6 +2,8 @@ package io.reactorraft.coordination.internal.table;
 
 import io.reactorraft.Consistency;
 import io.reactorraft.coordination.Election;
+import io.reactorraft.coordination.internal.commit.Attempt;
+import io.reactorraft.coordination.internal.commit.Quota;
 import io.reactorraft.coordination.internal.replica.Group;
 import io.reactorraft.coordination.internal.replica.TableLog;
 import io.reactorraft.coordination.internal.state.RowSnapshot;

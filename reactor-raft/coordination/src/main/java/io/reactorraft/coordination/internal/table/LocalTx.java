@@ -1,5 +1,6 @@
 package io.reactorraft.coordination.internal.table;
 
+import io.reactorraft.coordination.internal.commit.Attempt;
 import io.reactorraft.coordination.table.ShapeException;
 import io.reactorraft.coordination.table.Table;
 import io.reactorraft.coordination.table.Tx;

@@ -1,5 +1,8 @@
 package io.reactorraft.coordination.internal.table;
 
+import io.reactorraft.coordination.internal.commit.Attempt;
+import io.reactorraft.coordination.internal.rows.RowSource;
+import io.reactorraft.coordination.internal.rows.Span;
 import io.reactorraft.coordination.table.Row;
 import io.reactorraft.coordination.table.Rows;
 import io.reactorraft.coordination.table.Table;

@@ -2,6 +2,8 @@ package io.reactorraft.coordination.internal.table;
 
 import io.reactorraft.Consistency;
 import io.reactorraft.RaftException;
+import io.reactorraft.coordination.internal.commit.Quota;
+import io.reactorraft.coordination.internal.rows.RowSource;
 import io.reactorraft.coordination.internal.rules.Rules;
 import io.reactorraft.coordination.internal.state.CoordinationState;
 import io.reactorraft.coordination.internal.state.RowSnapshot;

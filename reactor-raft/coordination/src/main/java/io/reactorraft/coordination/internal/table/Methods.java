@@ -1,5 +1,6 @@
 package io.reactorraft.coordination.internal.table;
 
+import io.reactorraft.coordination.internal.rows.Keyspace;
 import java.lang.reflect.Modifier;
 import java.util.Comparator;
 import java.util.HashSet;

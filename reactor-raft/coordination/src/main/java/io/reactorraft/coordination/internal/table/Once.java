@@ -2,6 +2,10 @@ package io.reactorraft.coordination.internal.table;
 
 import com.google.protobuf.ByteString;
 import io.reactorraft.RaftException;
+import io.reactorraft.coordination.internal.commit.Attempt;
+import io.reactorraft.coordination.internal.rows.KeyBytes;
+import io.reactorraft.coordination.internal.rows.Keyspace;
+import io.reactorraft.coordination.internal.rows.Stored;
 import io.reactorraft.coordination.proto.StoredOnce;
 import java.time.Duration;
 import java.util.function.Supplier;

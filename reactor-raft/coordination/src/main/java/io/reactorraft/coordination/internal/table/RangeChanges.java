@@ -1,6 +1,8 @@
 package io.reactorraft.coordination.internal.table;
 
 import com.google.protobuf.ByteString;
+import io.reactorraft.coordination.internal.rows.Span;
+import io.reactorraft.coordination.internal.rows.StreamId;
 import io.reactorraft.coordination.internal.state.RowSnapshot;
 import io.reactorraft.coordination.internal.store.Change;
 import io.reactorraft.coordination.internal.store.Digest;
@@ -50,7 +52,7 @@ final class RangeChanges<K, V> {
     /** Returns whether the news concerns this range. On the apply thread. */
     boolean addTo(RowReader<TableChange<K, V>> reader, RowFeeds.News news) {
         if (news instanceof RowFeeds.Changed changed) {
-            boolean isConcerned = changed.changes().list().stream().anyMatch(change -> has(change.key()));
+            boolean isConcerned = changed.touches(span);
             if (isConcerned) {
                 reader.add(changed.changes());
             }

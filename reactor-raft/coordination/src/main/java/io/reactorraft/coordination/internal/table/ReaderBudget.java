@@ -1,6 +1,7 @@
 package io.reactorraft.coordination.internal.table;
 
 import com.google.protobuf.ByteString;
+import io.reactorraft.coordination.internal.rows.StreamId;
 import io.reactorraft.coordination.internal.state.RowSnapshot;
 import io.reactorraft.coordination.internal.store.Change;
 import java.util.Comparator;

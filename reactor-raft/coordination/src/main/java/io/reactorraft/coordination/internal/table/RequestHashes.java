@@ -1,6 +1,7 @@
 package io.reactorraft.coordination.internal.table;
 
 import com.google.protobuf.ByteString;
+import io.reactorraft.coordination.internal.rows.KeyBytes;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

@@ -4,6 +4,9 @@ import com.google.protobuf.ByteString;
 import io.reactorraft.Consistency;
 import io.reactorraft.coordination.internal.replica.Group;
 import io.reactorraft.coordination.internal.replica.Topics;
+import io.reactorraft.coordination.internal.rows.Keyspace;
+import io.reactorraft.coordination.internal.rows.Span;
+import io.reactorraft.coordination.internal.rows.StreamId;
 import io.reactorraft.coordination.internal.state.CoordinationState;
 import io.reactorraft.coordination.internal.state.RowSnapshot;
 import io.reactorraft.coordination.internal.state.RowUpdate;
@@ -15,11 +18,14 @@ import io.reactorraft.coordination.internal.store.StoreView;
 import io.reactorraft.coordination.internal.threads.Workers;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -68,7 +74,24 @@ final class RowFeeds implements StateListener {
     record Resumed(RowSnapshot rows, long revision, List<ByteString> removed) implements News {}
 
     /** The changes of one entry. Some may lie outside the subscriber's range. */
-    record Changed(RowSnapshot rows, ReaderBudget.Changes changes) implements News {}
+    record Changed(RowSnapshot rows, ReaderBudget.Changes changes, NavigableSet<byte[]> keys) implements News {
+
+        Changed(RowSnapshot rows, List<Change> changes) {
+            this(rows, new ReaderBudget.Changes(StreamId.of(rows), changes), new TreeSet<>(Arrays::compareUnsigned));
+        }
+
+        /** The keys are sorted once, and only for a range that is narrower than its topic. On the apply thread. */
+        boolean touches(Span span) {
+            if (keys.isEmpty()) {
+                if (span.has(changes.list().getFirst().key().toByteArray())) {
+                    return true;
+                }
+                changes.list().forEach(change -> keys.add(change.key().toByteArray()));
+            }
+            byte[] next = keys.ceiling(span.from());
+            return next != null && span.has(next);
+        }
+    }
 
     /** The replica has another state, which may be older than what subscribers have seen, or empty. It reaches no subscriber. */
     private record Replaced(RowSnapshot rows) implements News {}
@@ -198,8 +221,7 @@ final class RowFeeds implements StateListener {
         }
         budget.rowsChanged(
                 rows, outdatedBytes); // first, so that no entry by itself drops the readers that are up to date
-        byTopic.forEach((topic, changes) ->
-                topics.tell(topic, new Changed(rows, new ReaderBudget.Changes(StreamId.of(rows), changes))));
+        byTopic.forEach((topic, changes) -> topics.tell(topic, new Changed(rows, changes)));
     }
 
     private void setLatest(RowSnapshot rows) {

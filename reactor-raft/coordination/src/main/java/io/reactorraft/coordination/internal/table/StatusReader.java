@@ -1,5 +1,11 @@
 package io.reactorraft.coordination.internal.table;
 
+import io.reactorraft.coordination.internal.commit.Quota;
+import io.reactorraft.coordination.internal.rows.KeyBytes;
+import io.reactorraft.coordination.internal.rows.Keyspace;
+import io.reactorraft.coordination.internal.rows.RowSource;
+import io.reactorraft.coordination.internal.rows.Span;
+import io.reactorraft.coordination.internal.rows.Stored;
 import io.reactorraft.coordination.internal.store.SortedTree;
 import io.reactorraft.coordination.internal.store.StoreView;
 import io.reactorraft.coordination.proto.StoredMessage;

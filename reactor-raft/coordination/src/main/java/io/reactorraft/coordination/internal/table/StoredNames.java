@@ -1,6 +1,10 @@
 package io.reactorraft.coordination.internal.table;
 
 import com.google.protobuf.ByteString;
+import io.reactorraft.coordination.internal.commit.Attempt;
+import io.reactorraft.coordination.internal.rows.Keyspace;
+import io.reactorraft.coordination.internal.rows.Span;
+import io.reactorraft.coordination.internal.rows.Stored;
 import io.reactorraft.coordination.internal.state.RowSnapshot;
 import io.reactorraft.coordination.internal.store.SortedTree;
 import io.reactorraft.coordination.table.ShapeException;

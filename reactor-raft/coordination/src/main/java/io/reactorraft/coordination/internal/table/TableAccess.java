@@ -1,7 +1,12 @@
 package io.reactorraft.coordination.internal.table;
 
 import io.reactorraft.Consistency;
+import io.reactorraft.coordination.internal.commit.Attempt;
+import io.reactorraft.coordination.internal.commit.Committer;
+import io.reactorraft.coordination.internal.commit.Quota;
+import io.reactorraft.coordination.internal.commit.Turns;
 import io.reactorraft.coordination.internal.replica.TableLog;
+import io.reactorraft.coordination.internal.rows.RowSource;
 import io.reactorraft.coordination.internal.state.RowSnapshot;
 import io.reactorraft.coordination.internal.state.RowUpdate;
 import io.reactorraft.coordination.internal.threads.PacedExecutor;

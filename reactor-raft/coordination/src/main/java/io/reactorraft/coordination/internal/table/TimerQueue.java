@@ -2,6 +2,14 @@ package io.reactorraft.coordination.internal.table;
 
 import com.google.protobuf.ByteString;
 import io.reactorraft.RaftException;
+import io.reactorraft.coordination.internal.commit.Attempt;
+import io.reactorraft.coordination.internal.commit.Committer;
+import io.reactorraft.coordination.internal.commit.Quota;
+import io.reactorraft.coordination.internal.rows.Keyspace;
+import io.reactorraft.coordination.internal.rows.RowSource;
+import io.reactorraft.coordination.internal.rows.Span;
+import io.reactorraft.coordination.internal.rows.Stored;
+import io.reactorraft.coordination.internal.rows.StreamId;
 import io.reactorraft.coordination.internal.state.RowSnapshot;
 import io.reactorraft.coordination.internal.store.SortedTree;
 import io.reactorraft.coordination.internal.store.StoreView;

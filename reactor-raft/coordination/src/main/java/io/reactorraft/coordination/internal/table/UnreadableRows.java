@@ -1,6 +1,9 @@
 package io.reactorraft.coordination.internal.table;
 
 import com.google.protobuf.ByteString;
+import io.reactorraft.coordination.internal.rows.KeyBytes;
+import io.reactorraft.coordination.internal.rows.Keyspace;
+import io.reactorraft.coordination.internal.rows.RowSource;
 import io.reactorraft.coordination.proto.KeyColumn;
 import io.reactorraft.coordination.table.ShapeException;
 import io.reactorraft.coordination.table.TablesStatus;

@@ -1,5 +1,5 @@
 /**
- * The tables of one process. Begin with {@code LocalTables}, and then read {@code Committer}.
+ * The tables of one process. Begin with {@code LocalTables}, and then read {@code Committer} in {@code internal.commit}.
  *
  * <p>A function runs as an {@code Attempt} on a snapshot of the local rows, which notes what it reads and writes. The attempts of a
  * {@code Batch} share one log entry, and the state's {@code RowTable} commits each whose reads are unchanged. Idempotency keys, timers,

@@ -7,6 +7,7 @@ import static io.reactorraft.coordination.internal.table.TestTables.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.RaftException;
+import io.reactorraft.coordination.internal.commit.Watchdog;
 import io.reactorraft.coordination.internal.replica.TableLog;
 import io.reactorraft.coordination.table.Table;
 import io.reactorraft.coordination.table.Tables;

@@ -6,7 +6,9 @@ import static io.reactorraft.coordination.internal.table.TestTables.complete;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.Consistency;
+import io.reactorraft.coordination.internal.commit.Quota;
 import io.reactorraft.coordination.internal.replica.PartGroup;
+import io.reactorraft.coordination.internal.rows.Keyspace;
 import io.reactorraft.coordination.internal.threads.Workers;
 import io.reactorraft.coordination.table.Rows;
 import io.reactorraft.coordination.table.Table;

@@ -8,6 +8,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.reactorraft.Codec;
 import io.reactorraft.RaftException;
+import io.reactorraft.coordination.internal.commit.Attempt;
+import io.reactorraft.coordination.internal.commit.CallQueue;
+import io.reactorraft.coordination.internal.commit.Quota;
+import io.reactorraft.coordination.internal.commit.Watchdog;
 import io.reactorraft.coordination.internal.replica.TableLog;
 import io.reactorraft.coordination.internal.rules.Limits;
 import io.reactorraft.coordination.internal.store.Key;

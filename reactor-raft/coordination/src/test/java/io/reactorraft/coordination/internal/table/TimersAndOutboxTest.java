@@ -9,7 +9,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.reactorraft.RaftException;
+import io.reactorraft.coordination.internal.commit.Attempt;
+import io.reactorraft.coordination.internal.commit.Quota;
 import io.reactorraft.coordination.internal.replica.PartGroup;
+import io.reactorraft.coordination.internal.rows.Keyspace;
+import io.reactorraft.coordination.internal.rows.Stored;
 import io.reactorraft.coordination.internal.rules.Limits;
 import io.reactorraft.coordination.internal.store.StoreView;
 import io.reactorraft.coordination.internal.threads.Workers;

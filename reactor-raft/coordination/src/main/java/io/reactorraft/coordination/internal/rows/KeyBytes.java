@@ -1,4 +1,4 @@
-package io.reactorraft.coordination.internal.table;
+package io.reactorraft.coordination.internal.rows;
 
 import io.reactorraft.coordination.proto.KeyColumn;
 import io.reactorraft.coordination.table.ShapeException;
@@ -14,7 +14,7 @@ import java.util.UUID;
  * Encodes the components of keys, so that their bytes sort as their values do. No encoded component is the beginning of another, so keys of
  * several components sort by the first, and then by the next. Keys are stored, so this form must never change.
  */
-final class KeyBytes {
+public final class KeyBytes {
 
     private static final int WIDE = 0x80;
 
@@ -24,7 +24,7 @@ final class KeyBytes {
      * Writes each character plus one, in one byte or in three, and then a zero. UTF-8 would sort unlike {@link String#compareTo}, and
      * would give different texts with half a surrogate pair the same key.
      */
-    static byte[] of(String text) {
+    public static byte[] of(String text) {
         byte[] bytes = new byte[3 * text.length() + 1];
         int length = 0;
         for (int i = 0; i < text.length(); i++) {
@@ -38,7 +38,7 @@ final class KeyBytes {
         return Arrays.copyOf(bytes, length + 1);
     }
 
-    static String readText(ByteBuffer bytes) {
+    public static String readText(ByteBuffer bytes) {
         StringBuilder text = new StringBuilder();
         for (int code = bytes.get() & 0xFF; code != 0; code = bytes.get() & 0xFF) {
             text.append((char) ((code < WIDE ? code : (code - WIDE) << Character.SIZE | bytes.getChar()) - 1));
@@ -46,16 +46,16 @@ final class KeyBytes {
         return text.toString();
     }
 
-    static byte[] of(long number) {
+    public static byte[] of(long number) {
         return ByteBuffer.allocate(Long.BYTES).putLong(number ^ Long.MIN_VALUE).array();
     }
 
-    static long readNumber(ByteBuffer bytes) {
+    public static long readNumber(ByteBuffer bytes) {
         return bytes.getLong() ^ Long.MIN_VALUE;
     }
 
     /** @param value as {@link #read} returns it, or an enum constant or a smaller integer */
-    static byte[] of(KeyColumn column, Object value) {
+    public static byte[] of(KeyColumn column, Object value) {
         return switch (column.getType()) {
             case STRING -> of((String) value);
             case INTEGER -> of(((Number) value).longValue());
@@ -87,7 +87,7 @@ final class KeyBytes {
     }
 
     /** Returns an integer as a {@code Long}, and an enum constant as its name. */
-    static Object read(KeyColumn column, ByteBuffer bytes) {
+    public static Object read(KeyColumn column, ByteBuffer bytes) {
         return switch (column.getType()) {
             case STRING -> readText(bytes);
             case INTEGER -> readNumber(bytes);
@@ -102,7 +102,7 @@ final class KeyBytes {
     }
 
     /** Returns the text of each component, as {@link #parse} reads it. */
-    static List<String> texts(List<KeyColumn> columns, ByteBuffer key) {
+    public static List<String> texts(List<KeyColumn> columns, ByteBuffer key) {
         return columns.stream().map(column -> read(column, key).toString()).toList();
     }
 
@@ -114,7 +114,7 @@ final class KeyBytes {
     }
 
     /** Encodes the text that {@code toString()} gives for what {@link #read} returns. */
-    static byte[] parse(KeyColumn column, String text) {
+    public static byte[] parse(KeyColumn column, String text) {
         try {
             return of(
                     column,
@@ -154,7 +154,7 @@ final class KeyBytes {
         return new ShapeException("the key has a type that a later release of Reactor Raft has added", null);
     }
 
-    static byte[] concat(byte[] first, byte[] second) {
+    public static byte[] concat(byte[] first, byte[] second) {
         byte[] both = Arrays.copyOf(first, first.length + second.length);
         System.arraycopy(second, 0, both, first.length, second.length);
         return both;

@@ -1,4 +1,4 @@
-package io.reactorraft.coordination.internal.table;
+package io.reactorraft.coordination.internal.rows;
 
 import com.google.protobuf.ByteString;
 import io.reactorraft.coordination.internal.store.SortedTree;
@@ -11,19 +11,19 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /** A range of encoded keys. Nobody changes its arrays. */
-final class Span {
+public final class Span {
 
     private final byte[] from;
     private final byte[] until;
 
     /** @param until the first key behind the range */
-    Span(byte[] from, byte[] until) {
+    public Span(byte[] from, byte[] until) {
         this.from = from;
         this.until = until;
     }
 
     /** Returns the keys that begin with the prefix, whose first byte is that of a {@link Keyspace}. */
-    static Span under(byte[] prefix) {
+    public static Span under(byte[] prefix) {
         int length = prefix.length;
         while (prefix[length - 1] == (byte) 0xFF) {
             length--;
@@ -33,42 +33,42 @@ final class Span {
         return new Span(prefix, until);
     }
 
-    static Span of(ByteString key) {
+    public static Span of(ByteString key) {
         byte[] bytes = key.toByteArray();
         return new Span(bytes, next(bytes));
     }
 
-    static Span of(RowRead read) {
+    public static Span of(RowRead read) {
         return read.getUntil().isEmpty()
                 ? of(read.getKey())
                 : new Span(read.getKey().toByteArray(), read.getUntil().toByteArray());
     }
 
     /** Returns the lowest key behind this key. */
-    static byte[] next(byte[] key) {
+    public static byte[] next(byte[] key) {
         return Arrays.copyOf(key, key.length + 1);
     }
 
-    byte[] from() {
+    public byte[] from() {
         return from;
     }
 
-    byte[] until() {
+    public byte[] until() {
         return until;
     }
 
     /** Narrows the range. */
-    Span from(byte[] first) {
+    public Span from(byte[] first) {
         return Arrays.compareUnsigned(first, from) > 0 ? new Span(first, until) : this;
     }
 
     /** Narrows the range. */
-    Span until(byte[] end) {
+    public Span until(byte[] end) {
         return Arrays.compareUnsigned(end, until) < 0 ? new Span(from, end) : this;
     }
 
     /** Returns the longest prefix of all keys in the range. */
-    byte[] commonPrefix() {
+    public byte[] commonPrefix() {
         int same = Arrays.mismatch(from, until);
         if (same < 0 || same == from.length) {
             return from;
@@ -81,23 +81,23 @@ final class Span {
         return Arrays.copyOf(from, length);
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return Arrays.compareUnsigned(from, until) >= 0;
     }
 
-    boolean has(byte[] key) {
+    public boolean has(byte[] key) {
         return Arrays.compareUnsigned(from, key) <= 0 && Arrays.compareUnsigned(key, until) < 0;
     }
 
-    TreeRange in(SortedTree tree) {
+    public TreeRange in(SortedTree tree) {
         return new TreeRange(tree, from, until);
     }
 
-    StoreView.@Nullable Entry firstIn(SortedTree tree) {
+    public StoreView.@Nullable Entry firstIn(SortedTree tree) {
         return in(tree).ascending().findFirst().orElse(null);
     }
 
-    <T> SortedMap<byte[], T> in(NavigableMap<byte[], T> map) {
+    public <T> SortedMap<byte[], T> in(NavigableMap<byte[], T> map) {
         return map.subMap(from, isEmpty() ? from : until);
     }
 }

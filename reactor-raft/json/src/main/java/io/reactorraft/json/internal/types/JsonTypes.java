@@ -1,4 +1,4 @@
-package io.reactorraft.json.internal;
+package io.reactorraft.json.internal.types;
 
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Type;
@@ -35,36 +35,36 @@ import tools.jackson.databind.ser.jackson.JsonValueSerializer;
  *
  * <p><b>Threads.</b> Any.
  */
-record JsonTypes(JsonMapper mapper) {
+public record JsonTypes(JsonMapper mapper) {
     private static final Pattern PLATFORM =
             Pattern.compile("(java|javax|jdk|sun|kotlin|com\\.fasterxml\\.jackson|tools\\.jackson)\\..*");
 
     /** Ends the name of a property that the deserializer does not list, although it is read. */
-    static final String UNWRAPPED = " unwrapped";
+    public static final String UNWRAPPED = " unwrapped";
 
     /** Ends the name of a property that is written, but not read. */
-    static final String DERIVED = " derived";
+    public static final String DERIVED = " derived";
 
     /** The annotations with which an application takes over how a value is read. */
-    static final List<Class<? extends Annotation>> CUSTOMIZING =
+    public static final List<Class<? extends Annotation>> CUSTOMIZING =
             List.of(JsonDeserialize.class, JsonTypeIdResolver.class, JsonTypeResolver.class);
 
     /** Whether the class is a primitive or belongs to the JDK, Kotlin or Jackson, and so is the same in every release of an application. */
-    static boolean isOfPlatform(Class<?> type) {
+    public static boolean isOfPlatform(Class<?> type) {
         return type.isPrimitive() || PLATFORM.matcher(type.getName()).matches();
     }
 
     /** Jackson's own form of the type, which is equal for equal types. */
-    JavaType resolve(Type type) {
+    public JavaType resolve(Type type) {
         return mapper.constructType(type);
     }
 
-    Class<?> classOf(Type type) {
+    public Class<?> classOf(Type type) {
         return resolve(type).getRawClass();
     }
 
     /** Returns the key type and element type of a container type, and the type arguments. */
-    List<Type> parameters(Type type) {
+    public List<Type> parameters(Type type) {
         JavaType resolved = resolve(type);
         return Stream.<Type>concat(
                         Stream.of(resolved.getKeyType(), resolved.getContentType()),
@@ -75,18 +75,18 @@ record JsonTypes(JsonMapper mapper) {
 
     /** Null unless the type is a map. */
     @Nullable
-    Type keyOf(Type type) {
+    public Type keyOf(Type type) {
         return resolve(type).getKeyType();
     }
 
     /** Null unless the type is a container, such as a list or an optional. */
     @Nullable
-    Type contentOf(Type type) {
+    public Type contentOf(Type type) {
         return resolve(type).getContentType();
     }
 
     /** Whether the type can be read from the key of a map. */
-    boolean readsKey(Type type) {
+    public boolean readsKey(Type type) {
         try {
             return mapper._deserializationContext().findKeyDeserializer(resolve(type), null) != null;
         } catch (DatabindException none) {
@@ -95,24 +95,24 @@ record JsonTypes(JsonMapper mapper) {
     }
 
     /** Whether the JSON of a value that is declared as this type names its class. */
-    boolean hasTypeId(Type type) {
+    public boolean hasTypeId(Type type) {
         return mapper._deserializationContext().findTypeDeserializer(resolve(type)) != null;
     }
 
     /** Finds an annotation of the class, also one that is inherited or mixed in. */
     @Nullable
-    Annotation annotation(Type type, Class<? extends Annotation> annotation) {
+    public Annotation annotation(Type type, Class<? extends Annotation> annotation) {
         return introspect(type).getClassInfo().getAnnotation(annotation);
     }
 
     /** The member that has the annotations of this property, if the class has such a property. */
-    Stream<AnnotatedMember> members(Class<?> type, String property) {
+    public Stream<AnnotatedMember> members(Class<?> type, String property) {
         return introspect(type).findProperties().stream()
                 .filter(each -> each.getName().equals(property))
                 .flatMap(each -> Stream.ofNullable(each.getPrimaryMember()));
     }
 
-    boolean hasMixIn(Class<?> type) {
+    public boolean hasMixIn(Class<?> type) {
         return mapper.deserializationConfig().findMixInClassFor(type) != null;
     }
 
@@ -120,7 +120,7 @@ record JsonTypes(JsonMapper mapper) {
         return mapper._deserializationContext().introspectBeanDescription(resolve(type));
     }
 
-    Reading reading(Type type) {
+    public Reading reading(Type type) {
         JavaType resolved = resolve(type);
         DeserializationConfig config = mapper.deserializationConfig();
         DeserializationContext context = mapper._deserializationContext();
@@ -158,7 +158,7 @@ record JsonTypes(JsonMapper mapper) {
     }
 
     /** The properties that the class declares. Unlike {@link #reading}, this works even if one of them cannot be read. */
-    List<Part> declared(Type type) {
+    public List<Part> declared(Type type) {
         return resolve(type).isContainerType()
                 ? List.of()
                 : introspect(type).findProperties().stream()
@@ -188,7 +188,7 @@ record JsonTypes(JsonMapper mapper) {
     }
 
     /** Whether the class has a serializer that was made for it. */
-    boolean hasOwnWriter(Class<?> type) {
+    public boolean hasOwnWriter(Class<?> type) {
         try {
             Object writer = mapper._serializationContext().findValueSerializer(type);
             return !(writer instanceof BeanSerializerBase
@@ -205,9 +205,9 @@ record JsonTypes(JsonMapper mapper) {
      * @param reader the class of its deserializer
      * @param self the class itself, without a name
      */
-    record Reading(Class<?> reader, Kind kind, Part self, List<Part> properties) {
+    public record Reading(Class<?> reader, Kind kind, Part self, List<Part> properties) {
         /** How Jackson creates a value. */
-        enum Kind {
+        public enum Kind {
             BY_PROPERTIES,
             WITHOUT_CONSTRUCTOR,
             ABSTRACT,
@@ -222,7 +222,7 @@ record JsonTypes(JsonMapper mapper) {
      * @param base the class that the subtypes extend, which for a container is that of its contents
      * @param annotations finds an annotation, also one that is inherited or mixed in
      */
-    record Part(
+    public record Part(
             String name,
             Type type,
             Class<?> base,
@@ -230,5 +230,5 @@ record JsonTypes(JsonMapper mapper) {
             List<Subtype> subtypes) {}
 
     /** A subtype, with the type id that was given to it, if any. */
-    record Subtype(Class<?> type, @Nullable String id) {}
+    public record Subtype(Class<?> type, @Nullable String id) {}
 }

@@ -1,4 +1,4 @@
-package io.reactorraft.coordination.internal.table;
+package io.reactorraft.coordination.internal.commit;
 
 import io.reactorraft.RaftException;
 import io.reactorraft.coordination.internal.replica.TableLog;

@@ -1,4 +1,4 @@
-package io.reactorraft.json.internal;
+package io.reactorraft.json.internal.types;
 
 import java.lang.annotation.Annotation;
 import java.lang.invoke.MethodType;
@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the members and annotations of a class, with those that it inherits. Shapes and hashes depend on the order of the results. */
-final class Reflection {
+public final class Reflection {
     private Reflection() {}
 
     /** The class, and then its superclasses. */
@@ -27,18 +27,18 @@ final class Reflection {
     }
 
     /** The class and all its supertypes. Interfaces come before the superclass. */
-    static Stream<Class<?>> hierarchy(Class<?> type) {
+    public static Stream<Class<?>> hierarchy(Class<?> type) {
         return lineage(type)
                 .flatMap(each -> Stream.concat(
                         Stream.of(each), Stream.of(each.getInterfaces()).flatMap(Reflection::hierarchy)));
     }
 
-    static Stream<Field> fields(Class<?> type) {
+    public static Stream<Field> fields(Class<?> type) {
         return lineage(type).flatMap(each -> Stream.of(each.getDeclaredFields()));
     }
 
     /** Includes overridden methods. Of the interfaces of a class, only the default methods count. */
-    static Stream<Method> methods(Class<?> type) {
+    public static Stream<Method> methods(Class<?> type) {
         return (type.isInterface() ? hierarchy(type) : lineage(type))
                 .flatMap(each -> Stream.concat(
                         Stream.of(each.getDeclaredMethods()),
@@ -48,12 +48,12 @@ final class Reflection {
     }
 
     /** Finds an annotation of the class or a supertype. */
-    static <A extends Annotation> @Nullable A annotation(Class<?> type, Class<A> wanted) {
+    public static <A extends Annotation> @Nullable A annotation(Class<?> type, Class<A> wanted) {
         return first(hierarchy(type).toList(), wanted);
     }
 
     /** Finds an annotation of the method or of one that it overrides. */
-    static <A extends Annotation> @Nullable A annotation(Method method, Class<A> wanted) {
+    public static <A extends Annotation> @Nullable A annotation(Method method, Class<A> wanted) {
         return first(
                 hierarchy(method.getDeclaringClass())
                         .flatMap(each -> Stream.of(each.getDeclaredMethods()))
@@ -63,7 +63,7 @@ final class Reflection {
                 wanted);
     }
 
-    static boolean isMarked(AnnotatedElement element, Class<? extends Annotation> mark) {
+    public static boolean isMarked(AnnotatedElement element, Class<? extends Annotation> mark) {
         return first(List.of(element), mark) != null;
     }
 
@@ -85,7 +85,7 @@ final class Reflection {
     }
 
     /** Null if there is no annotation, or it has no such attribute. */
-    static @Nullable Object attribute(@Nullable Annotation annotation, String name) {
+    public static @Nullable Object attribute(@Nullable Annotation annotation, String name) {
         return Stream.ofNullable(annotation)
                 .flatMap(each -> Stream.of(each.annotationType().getDeclaredMethods()))
                 .filter(attribute -> attribute.getName().equals(name))
@@ -95,7 +95,7 @@ final class Reflection {
     }
 
     /** Throws the method's own exception, if that is unchecked. */
-    static @Nullable Object call(Method method, @Nullable Object target, Object... arguments) {
+    public static @Nullable Object call(Method method, @Nullable Object target, Object... arguments) {
         try {
             return method.invoke(target, arguments);
         } catch (InvocationTargetException failed) {
@@ -110,7 +110,7 @@ final class Reflection {
     }
 
     /** The field must be accessible. */
-    static @Nullable Object valueOf(Field field, @Nullable Object owner) {
+    public static @Nullable Object valueOf(Field field, @Nullable Object owner) {
         try {
             return field.get(owner);
         } catch (IllegalAccessException closed) {
@@ -119,7 +119,7 @@ final class Reflection {
     }
 
     /** The class of a type. A variable or a wildcard stands for its bound. */
-    static Class<?> classOf(Type type) {
+    public static Class<?> classOf(Type type) {
         return switch (type) {
             case ParameterizedType generic -> classOf(generic.getRawType());
             case GenericArrayType array ->
@@ -131,11 +131,11 @@ final class Reflection {
         };
     }
 
-    static Class<?> boxed(Class<?> type) {
+    public static Class<?> boxed(Class<?> type) {
         return MethodType.methodType(type).wrap().returnType();
     }
 
-    static String setterOf(String property) {
+    public static String setterOf(String property) {
         return property.isEmpty() ? "set" : "set" + Character.toUpperCase(property.charAt(0)) + property.substring(1);
     }
 }

@@ -1,4 +1,4 @@
-package io.reactorraft.coordination.internal.table;
+package io.reactorraft.coordination.internal.commit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.reactorraft.json.internal;
+package io.reactorraft.json.internal.types;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,24 +25,24 @@ import java.util.stream.Stream;
  * The fields of its own object from which a getter computes its value. They are read from the class file, since the getter may use a clock
  * or change the object, and so must not be called.
  */
-final class GetterSources {
+public final class GetterSources {
     private final Class<?> owner;
     private final Set<String> fields = new HashSet<>();
     private final Set<Method> visited = new HashSet<>();
     private boolean isPlain = true;
 
-    GetterSources(Class<?> owner, Method getter) {
+    public GetterSources(Class<?> owner, Method getter) {
         this.owner = owner;
         visit(getter);
     }
 
     /** Empty if there is no class file, as in a native image. */
-    Set<String> fields() {
+    public Set<String> fields() {
         return Set.copyOf(fields);
     }
 
     /** Whether the getter only returns one field, so that it has no value if that has none. */
-    boolean isPlain() {
+    public boolean isPlain() {
         return isPlain && fields.size() == 1;
     }
 

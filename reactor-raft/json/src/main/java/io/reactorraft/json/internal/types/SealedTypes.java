@@ -1,4 +1,4 @@
-package io.reactorraft.json.internal;
+package io.reactorraft.json.internal.types;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
@@ -9,13 +9,13 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** Says which sealed types get a type id without an annotation, and what the ids are. */
-final class SealedTypes {
-    static final String PROPERTY = "@type";
+public final class SealedTypes {
+    public static final String PROPERTY = "@type";
 
     private SealedTypes() {}
 
     /** Whether the type is sealed and needs an automatic type id. JDK types and types whose annotations define their decoding do not. */
-    static boolean needsId(Class<?> type) {
+    public static boolean needsId(Class<?> type) {
         return type.isSealed()
                 && Modifier.isAbstract(type.getModifiers())
                 && !type.isEnum()
@@ -31,7 +31,7 @@ final class SealedTypes {
      *
      * @throws IllegalArgumentException if two have the same id, since one would be read as the other
      */
-    static Map<String, Class<?>> byId(Class<?> sealed) {
+    public static Map<String, Class<?>> byId(Class<?> sealed) {
         Map<String, Class<?>> classes = new HashMap<>();
         concrete(sealed).distinct().forEach(type -> {
             JsonTypeName given = type.getAnnotation(JsonTypeName.class);

@@ -1,4 +1,4 @@
-package io.reactorraft.coordination.internal.table;
+package io.reactorraft.coordination.internal.rows;
 
 import io.reactorraft.coordination.proto.KeyColumn;
 import io.reactorraft.coordination.table.ShapeException;
@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Converts the keys of one class to bytes and back. Immutable. */
-final class KeyLayout<K> {
+public final class KeyLayout<K> {
 
     private static final Map<Class<?>, KeyColumn.Type> TYPES = Map.of(
             String.class, KeyColumn.Type.STRING,
@@ -46,7 +46,7 @@ final class KeyLayout<K> {
             implements Part {}
 
     /** @throws IllegalArgumentException if the class cannot be a key */
-    KeyLayout(Class<K> type, KeyColumn.Type uuids) {
+    public KeyLayout(Class<K> type, KeyColumn.Type uuids) {
         this.uuids = uuids;
         this.root = partOf(type, "key", List.of());
     }
@@ -90,16 +90,16 @@ final class KeyLayout<K> {
         }
     }
 
-    List<KeyColumn> columns() {
+    public List<KeyColumn> columns() {
         return columns;
     }
 
-    byte[] append(byte[] prefix, K key) {
+    public byte[] append(byte[] prefix, K key) {
         return append(prefix, root, key);
     }
 
     /** Appends a whole key, or the leading components of a record. */
-    byte[] appendLeading(byte[] prefix, @Nullable Object[] values) {
+    public byte[] appendLeading(byte[] prefix, @Nullable Object[] values) {
         List<Part> parts = root instanceof Compound compound
                         && !(values.length == 1 && root.type().isInstance(values[0]))
                 ? compound.parts()
@@ -148,13 +148,13 @@ final class KeyLayout<K> {
 
     /** Returns the key that the class makes of these bytes. Its constructor may change the components, so that it has other bytes. */
     @SuppressWarnings("unchecked") // the root is of that class
-    K read(ByteBuffer bytes) {
+    public K read(ByteBuffer bytes) {
         return (K) read(root, bytes, false);
     }
 
     /** Like {@link #read}, but fails unless the key leads back to these bytes. */
     @SuppressWarnings("unchecked")
-    K readExactly(ByteBuffer bytes) {
+    public K readExactly(ByteBuffer bytes) {
         return (K) read(root, bytes, true);
     }
 
@@ -195,7 +195,7 @@ final class KeyLayout<K> {
     }
 
     /** Whether stored keys keep their meaning. A component may get a name that no other had, and an enum more constants at its end. */
-    static boolean continues(List<KeyColumn> earlier, List<KeyColumn> later) {
+    public static boolean continues(List<KeyColumn> earlier, List<KeyColumn> later) {
         List<String> names = earlier.stream().map(KeyColumn::getName).toList();
         return earlier.size() == later.size()
                 && IntStream.range(0, later.size()).allMatch(i -> {
@@ -208,7 +208,7 @@ final class KeyLayout<K> {
                 });
     }
 
-    static String describe(List<KeyColumn> columns) {
+    public static String describe(List<KeyColumn> columns) {
         return columns.stream()
                 .map(column -> column.getName() + " "
                         + (column.getType() == KeyColumn.Type.INTEGER && !column.getIsInt()

@@ -1,4 +1,4 @@
-package io.reactorraft.coordination.internal.table;
+package io.reactorraft.coordination.internal.commit;
 
 import io.reactorraft.coordination.internal.replica.TableLog;
 import java.time.Duration;
@@ -12,13 +12,13 @@ import org.slf4j.LoggerFactory;
  * Watches the functions that were set aside because they are slow. It bounds their threads, and gives up a function that does not return.
  * Only the owner of the {@link Committer} uses it.
  */
-final class Watchdog {
+public final class Watchdog {
 
     /** After this time a round takes no further function, and a function that still runs is set aside. */
-    static final Duration SLOW = Duration.ofMillis(100);
+    public static final Duration SLOW = Duration.ofMillis(100);
 
     /** Each function that is set aside keeps a thread. At this limit, no function begins until one of them has returned. */
-    static final int MAX_SET_ASIDE = 16;
+    public static final int MAX_SET_ASIDE = 16;
 
     private static final Logger LOG = LoggerFactory.getLogger(Watchdog.class);
 

@@ -1,4 +1,4 @@
-package io.reactorraft.coordination.internal.table;
+package io.reactorraft.coordination.internal.rows;
 
 import com.google.protobuf.ByteString;
 import io.reactorraft.RaftException;
@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The kinds of rows. The first byte of each key says which it is, so these bytes must never change. */
-enum Keyspace {
+public enum Keyspace {
     /** The table's name and the row's key. The value is the id of a shape, and the codec's bytes. */
     ROWS('R'),
     /** The keyspace and name of a type, and the id of a shape. The value is a {@code StoredShape}. */
@@ -37,24 +37,24 @@ enum Keyspace {
         this.first = (byte) first;
     }
 
-    Span all() {
+    public Span all() {
         return Span.under(new byte[] {first});
     }
 
-    boolean has(ByteString key) {
+    public boolean has(ByteString key) {
         return key.byteAt(0) == first;
     }
 
-    byte[] key(byte[] rest) {
+    public byte[] key(byte[] rest) {
         return KeyBytes.concat(new byte[] {first}, rest);
     }
 
-    byte[] key(String name) {
+    public byte[] key(String name) {
         return key(KeyBytes.of(name));
     }
 
     /** Returns the key for an id that the application or its caller has chosen. */
-    byte[] keyOfId(String what, String id) {
+    public byte[] keyOfId(String what, String id) {
         if (id.isEmpty() || id.length() > Limits.MAX_NAME) {
             throw new RaftException.Rejected(what + " has 1 to " + Limits.MAX_NAME + " characters, got " + id.length());
         }
@@ -62,7 +62,7 @@ enum Keyspace {
     }
 
     /** Lists the names that follow this prefix in any key. It costs one lookup for each name. */
-    static List<String> namesUnder(SortedTree tree, byte[] prefix) {
+    public static List<String> namesUnder(SortedTree tree, byte[] prefix) {
         List<String> names = new ArrayList<>();
         for (Span rest = Span.under(prefix); ; ) {
             StoreView.Entry next = rest.firstIn(tree);

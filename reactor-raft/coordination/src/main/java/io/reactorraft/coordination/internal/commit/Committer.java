@@ -1,7 +1,8 @@
-package io.reactorraft.coordination.internal.table;
+package io.reactorraft.coordination.internal.commit;
 
 import io.reactorraft.RaftException;
 import io.reactorraft.coordination.internal.replica.TableLog;
+import io.reactorraft.coordination.internal.rows.RowSource;
 import io.reactorraft.coordination.internal.threads.SerialExecutor;
 import io.reactorraft.coordination.internal.threads.Workers;
 import io.reactorraft.coordination.proto.TableResult;
@@ -28,7 +29,7 @@ import reactor.core.scheduler.Scheduler;
  * <p><b>Threads.</b> Any thread offers work to one serial owner, which alone touches the fields that change. Neither a function nor a caller
  * runs in the owner.
  */
-final class Committer {
+public final class Committer {
 
     private static final Duration TICK = Duration.ofMillis(20);
 
@@ -47,7 +48,7 @@ final class Committer {
     private boolean pausesUntilTick;
 
     /** Which rounds may answer a function that writes nothing without asking the group. */
-    enum Freshness {
+    public enum Freshness {
         /** Those after a verdict on the function, because the source is only as new as the latest verdict. */
         AFTER_VERDICT,
         /** Those that begin after the call, because the source is linearizable. */
@@ -57,10 +58,11 @@ final class Committer {
     }
 
     /** What the committers of one process share. */
-    record Shared(TableLog log, Workers workers, Scheduler functions, Turns turns, Quota quota, AtomicLong conflicts) {}
+    public record Shared(
+            TableLog log, Workers workers, Scheduler functions, Turns turns, Quota quota, AtomicLong conflicts) {}
 
     /** @param proposer differs among all committers of the group */
-    Committer(String proposer, Mono<RowSource.Committed> source, Freshness freshness, Shared shared) {
+    public Committer(String proposer, Mono<RowSource.Committed> source, Freshness freshness, Shared shared) {
         this.proposer = proposer;
         this.source = source;
         this.freshness = freshness;
@@ -68,14 +70,14 @@ final class Committer {
         this.queue = new CallQueue(proposer, shared.turns);
     }
 
-    <R> Mono<R> submit(Function<Attempt, ? extends @Nullable R> function, Quota.Reserve reserve) {
+    public <R> Mono<R> submit(Function<Attempt, ? extends @Nullable R> function, Quota.Reserve reserve) {
         return Mono.create(sink -> {
             Call<R> call = new Call<>(calls.incrementAndGet(), function, reserve, sink, now());
             post(() -> enqueue(call));
         });
     }
 
-    void turnHasEnded() {
+    public void turnHasEnded() {
         post(() -> queue.release(now()));
     }
 

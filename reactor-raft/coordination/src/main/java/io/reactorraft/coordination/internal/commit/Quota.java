@@ -1,7 +1,10 @@
-package io.reactorraft.coordination.internal.table;
+package io.reactorraft.coordination.internal.commit;
 
 import com.google.protobuf.ByteString;
 import io.reactorraft.RaftException;
+import io.reactorraft.coordination.internal.rows.KeyBytes;
+import io.reactorraft.coordination.internal.rows.Keyspace;
+import io.reactorraft.coordination.internal.rows.RowSource;
 import io.reactorraft.coordination.internal.rules.Limits;
 import io.reactorraft.coordination.internal.state.RowSnapshot;
 import io.reactorraft.coordination.internal.store.StoreView;
@@ -20,16 +23,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * How much the rows may take. By default the members note their heaps in rows, and the quota grows to a share of the smallest. Thread-safe.
  */
-final class Quota {
+public final class Quota {
 
     /** The default of release 0.8, whose members could not hold more. */
-    static final long MIN_BYTES = 64L << 20;
+    public static final long MIN_BYTES = 64L << 20;
 
     /** The rest is for the readers' budget, a snapshot that is being written, and the application. */
     static final int SHARE_OF_HEAP = 4;
 
     /** The alarm stays so long after a refusal, since a refused transaction leaves some room. */
-    static final Duration ALARM_TIME = Duration.ofMinutes(1);
+    public static final Duration ALARM_TIME = Duration.ofMinutes(1);
 
     private static final String FULL = "the tables are full: ";
     private static final Duration RETRY_AFTER = Duration.ofSeconds(30);
@@ -42,7 +45,7 @@ final class Quota {
     private volatile @Nullable Long refusedAtNanos;
 
     /** The room above the quota for work that frees room. Timers cannot use up that of events, which wait for each other. */
-    enum Reserve {
+    public enum Reserve {
         NONE(0),
         TIMER(1),
         EVENT(2);
@@ -64,17 +67,17 @@ final class Quota {
     }
 
     /** @param configuredBytes as {@link TableSettings#quotaBytes} */
-    Quota(long configuredBytes, long heapBytes, LongSupplier clock) {
+    public Quota(long configuredBytes, long heapBytes, LongSupplier clock) {
         this.configuredBytes = configuredBytes;
         this.heapBytes = heapBytes;
         this.clock = clock;
     }
 
-    long heapBytes() {
+    public long heapBytes() {
         return heapBytes;
     }
 
-    long bytes(RowSnapshot rows) {
+    public long bytes(RowSnapshot rows) {
         if (configuredBytes != TableSettings.QUOTA_BY_HEAPS) {
             return configuredBytes;
         }
@@ -82,12 +85,12 @@ final class Quota {
         return stored == null ? MIN_BYTES : numberOf(stored.value());
     }
 
-    void setBesideOldMember(boolean isBeside) {
+    public void setBesideOldMember(boolean isBeside) {
         isBesideOldMember = isBeside;
     }
 
     /** Returns the rows that must be put, or with an empty value removed, so that the quota follows the heaps of these members. */
-    Map<byte[], ByteString> changesFor(RowSource rows, String self, Set<String> peers) {
+    public Map<byte[], ByteString> changesFor(RowSource rows, String self, Set<String> peers) {
         Map<byte[], ByteString> changes = new TreeMap<>(Arrays::compareUnsigned);
         if (configuredBytes != TableSettings.QUOTA_BY_HEAPS || isBesideOldMember) {
             return changes;
@@ -124,25 +127,25 @@ final class Quota {
     }
 
     /** The request is not at fault, so this is no {@link RaftException.Rejected}. */
-    RaftException refusal(long quotaBytes) {
+    public RaftException refusal(long quotaBytes) {
         refusedAtNanos = clock.getAsLong();
         return new RaftException.Overloaded(
                 FULL + "their quota is " + quotaBytes + " bytes, for all rows, idempotency keys, timers and events",
                 RETRY_AFTER);
     }
 
-    static boolean isRefusal(Throwable error) {
+    public static boolean isRefusal(Throwable error) {
         return error instanceof RaftException.Overloaded
                 && String.valueOf(error.getMessage()).startsWith(FULL);
     }
 
-    boolean isFull(RowSnapshot rows) {
+    public boolean isFull(RowSnapshot rows) {
         Long refusedAt = refusedAtNanos;
         return rows.tree().bytes() >= bytes(rows)
                 || (refusedAt != null && clock.getAsLong() - refusedAt < ALARM_TIME.toNanos());
     }
 
-    boolean exceedsHeap(long bytes) {
+    public boolean exceedsHeap(long bytes) {
         return bytes > heapBytes / 2;
     }
 }

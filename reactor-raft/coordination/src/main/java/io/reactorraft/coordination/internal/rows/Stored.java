@@ -1,4 +1,4 @@
-package io.reactorraft.coordination.internal.table;
+package io.reactorraft.coordination.internal.rows;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -9,15 +9,15 @@ import java.time.Duration;
 import java.time.Instant;
 
 /** Reads the messages that the tables keep in their own rows, and notes failures in them. */
-final class Stored {
+public final class Stored {
 
     private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
-    static final Duration MAX_PAUSE = Duration.ofMinutes(1);
+    public static final Duration MAX_PAUSE = Duration.ofMinutes(1);
     private static final int MAX_ERROR_CHARS = 256;
 
     private Stored() {}
 
-    static <T> T parse(Parser<T> parser, ByteString bytes) {
+    public static <T> T parse(Parser<T> parser, ByteString bytes) {
         try {
             return parser.parseFrom(bytes);
         } catch (InvalidProtocolBufferException unreadable) {
@@ -25,17 +25,17 @@ final class Stored {
         }
     }
 
-    static StoredMessage message(ByteString bytes) {
+    public static StoredMessage message(ByteString bytes) {
         return parse(StoredMessage.parser(), bytes);
     }
 
     /** A pause that ends later than any pause could was set by a clock that has since been corrected. */
-    static boolean isOfWrongClock(long retryMillis, Instant now) {
+    public static boolean isOfWrongClock(long retryMillis, Instant now) {
         return retryMillis - now.toEpochMilli() > 2 * MAX_PAUSE.toMillis();
     }
 
     /** Counts a failure, and sets the time of the next attempt. */
-    static StoredMessage failed(StoredMessage message, Throwable error, Instant now) {
+    public static StoredMessage failed(StoredMessage message, Throwable error, Instant now) {
         String text = error.toString();
         long pauseMillis = FIRST_PAUSE.toMillis() << Math.min(message.getFailures(), Short.SIZE);
         return message.toBuilder()

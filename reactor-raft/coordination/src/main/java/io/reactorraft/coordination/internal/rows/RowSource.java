@@ -1,4 +1,4 @@
-package io.reactorraft.coordination.internal.table;
+package io.reactorraft.coordination.internal.rows;
 
 import com.google.protobuf.ByteString;
 import io.reactorraft.coordination.internal.state.RowSnapshot;
@@ -10,7 +10,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Encoded rows at one moment. */
-interface RowSource {
+public interface RowSource {
 
     /** The committed rows below this source, which have the recorded shapes. */
     RowSnapshot snapshot();
@@ -54,7 +54,7 @@ interface RowSource {
     record Committed(RowSnapshot snapshot, Instant now) implements Unnoted {
 
         /** For readers that do not ask for the time. */
-        Committed(RowSnapshot snapshot) {
+        public Committed(RowSnapshot snapshot) {
             this(snapshot, Instant.EPOCH);
         }
     }

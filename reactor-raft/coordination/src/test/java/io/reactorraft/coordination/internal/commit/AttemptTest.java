@@ -1,4 +1,4 @@
-package io.reactorraft.coordination.internal.table;
+package io.reactorraft.coordination.internal.commit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import com.sun.management.ThreadMXBean;
 import io.reactorraft.RaftException;
+import io.reactorraft.coordination.internal.rows.KeyBytes;
+import io.reactorraft.coordination.internal.rows.Keyspace;
+import io.reactorraft.coordination.internal.rows.Span;
 import io.reactorraft.coordination.internal.state.RowSnapshot;
 import io.reactorraft.coordination.internal.store.SortedTree;
 import io.reactorraft.coordination.internal.store.Transactions;

@@ -1,8 +1,12 @@
-package io.reactorraft.coordination.internal.table;
+package io.reactorraft.coordination.internal.commit;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.reactorraft.RaftException;
+import io.reactorraft.coordination.internal.rows.Keyspace;
+import io.reactorraft.coordination.internal.rows.RowSource;
+import io.reactorraft.coordination.internal.rows.Span;
+import io.reactorraft.coordination.internal.rows.SpanSet;
 import io.reactorraft.coordination.internal.state.RowSnapshot;
 import io.reactorraft.coordination.internal.state.RowTable;
 import io.reactorraft.coordination.internal.store.SortedTree;
@@ -30,13 +34,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** One run of a function. It notes what the function reads, and holds back what it writes. Only the function's thread may use it. */
-final class Attempt implements RowSource {
+public final class Attempt implements RowSource {
 
     /** Keys and ranges that a transaction may read, and keys that it may write. */
-    static final int MAX_KEYS = 10_000;
+    public static final int MAX_KEYS = 10_000;
 
     /** Rows in the ranges of a transaction. Every member visits them again, on the thread that also applies heartbeats of sessions. */
-    static final int MAX_LISTED = 100_000;
+    public static final int MAX_LISTED = 100_000;
 
     /** What a read or a write takes in the log beside its keys and its value, at most. */
     private static final int FRAME_BYTES = 24;
@@ -70,7 +74,7 @@ final class Attempt implements RowSource {
     }
 
     /** Returns the rows below this attempt, without its limits. */
-    RowSource committed() {
+    public RowSource committed() {
         return new Unnoted() {
             @Override
             public RowSnapshot snapshot() {
@@ -85,11 +89,11 @@ final class Attempt implements RowSource {
     }
 
     /** Returns the rows with the earlier writes of the batch, for a choice that may be wrong. */
-    SortedTree unnotedRows() {
+    public SortedTree unnotedRows() {
         return batch.treeWithPending();
     }
 
-    long quotaBytes() {
+    public long quotaBytes() {
         return batch.quotaBytes();
     }
 
@@ -192,7 +196,7 @@ final class Attempt implements RowSource {
     }
 
     /** Makes several puts and removals, or none of them if one exceeds a limit. The function may catch that exception, and commit. */
-    void atomically(Runnable change) {
+    public void atomically(Runnable change) {
         if (undo != null) {
             change.run();
             return;
@@ -209,16 +213,16 @@ final class Attempt implements RowSource {
         }
     }
 
-    void put(byte[] key, ByteString value) {
+    public void put(byte[] key, ByteString value) {
         write(key, RowWrite.newBuilder().setValue(value));
     }
 
-    void put(byte[] key, ByteString value, Duration timeToLive) {
+    public void put(byte[] key, ByteString value, Duration timeToLive) {
         write(key, RowWrite.newBuilder().setValue(value).setTtlMillis(timeToLive.toMillis()));
     }
 
     /** Returns whether the key had a value. */
-    boolean remove(byte[] key) {
+    public boolean remove(byte[] key) {
         boolean isPresent = get(key) != null;
         if (isPresent) {
             write(key, RowWrite.newBuilder());
@@ -257,7 +261,7 @@ final class Attempt implements RowSource {
     }
 
     /** Adds a row behind all rows that were appended to this prefix before. No transaction can read it before its commit. */
-    void append(byte[] prefix, ByteString value) {
+    public void append(byte[] prefix, ByteString value) {
         RowWrite write = RowWrite.newBuilder()
                 .setKey(wrap(prefix))
                 .setValue(value)
@@ -282,7 +286,7 @@ final class Attempt implements RowSource {
     }
 
     /** Counts bytes against the limit of the transaction. */
-    void grow(int more) {
+    public void grow(int more) {
         if (bytes + more > Transactions.MAX_BYTES) {
             throw tooLarge("has more than " + Transactions.MAX_BYTES + " bytes");
         }
@@ -298,7 +302,7 @@ final class Attempt implements RowSource {
     }
 
     /** Lets the writes exceed the quota. */
-    void ignoreQuota() {
+    public void ignoreQuota() {
         transaction.setIgnoresQuota(true);
     }
 
@@ -341,7 +345,7 @@ final class Attempt implements RowSource {
         appended.clear();
     }
 
-    TableTransaction build() {
+    public TableTransaction build() {
         for (int i = after.nextSetBit(0); i >= 0; i = after.nextSetBit(i + 1)) {
             transaction.addAfter(i);
         }

@@ -1,4 +1,4 @@
-package io.reactorraft.coordination.internal.table;
+package io.reactorraft.coordination.internal.commit;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -8,9 +8,9 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The calls that wait for a round, or first for a turn. Only the owner of the {@link Committer} uses it. */
-final class CallQueue {
+public final class CallQueue {
 
-    static final int MAX_WAITING = 10_000;
+    public static final int MAX_WAITING = 10_000;
 
     private final String proposer;
     private final Turns turns;

@@ -1,4 +1,4 @@
-package io.reactorraft.coordination.internal.table;
+package io.reactorraft.coordination.internal.rows;
 
 import java.util.Arrays;
 import java.util.Map;
@@ -6,12 +6,12 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /** The union of some ranges. Each operation takes logarithmic time. Not thread-safe while it is changed. */
-final class SpanSet {
+public final class SpanSet {
 
     /** From the first key of each range to the first key behind it. No two ranges touch. */
     private final NavigableMap<byte[], byte[]> spans = new TreeMap<>(Arrays::compareUnsigned);
 
-    void add(Span span) {
+    public void add(Span span) {
         if (span.isEmpty()) {
             return;
         }
@@ -27,13 +27,13 @@ final class SpanSet {
         spans.put(from, until);
     }
 
-    boolean has(byte[] key) {
+    public boolean has(byte[] key) {
         Map.Entry<byte[], byte[]> lower = spans.floorEntry(key);
         return lower != null && Arrays.compareUnsigned(key, lower.getValue()) < 0;
     }
 
     /** Returns the range without what this set has of its beginning and of its end. */
-    Span trim(Span span) {
+    public Span trim(Span span) {
         Map.Entry<byte[], byte[]> lower = spans.floorEntry(span.from());
         Span rest = lower == null ? span : span.from(lower.getValue());
         Map.Entry<byte[], byte[]> upper = spans.lowerEntry(span.until());

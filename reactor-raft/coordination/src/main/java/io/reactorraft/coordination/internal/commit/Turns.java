@@ -1,5 +1,7 @@
-package io.reactorraft.coordination.internal.table;
+package io.reactorraft.coordination.internal.commit;
 
+import io.reactorraft.coordination.internal.rows.Span;
+import io.reactorraft.coordination.internal.rows.SpanSet;
 import io.reactorraft.coordination.internal.state.RowUpdate;
 import io.reactorraft.coordination.proto.RowRead;
 import io.reactorraft.coordination.proto.RowWrite;
@@ -24,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threads.</b> Only the apply thread changes the claims. Any thread may ask.
  */
-final class Turns {
+public final class Turns {
 
     /** Further quick losers just try again. As many slow ones can have a turn besides. */
     static final int MAX_CLAIMS = 64;
@@ -99,7 +101,7 @@ final class Turns {
     }
 
     /** Notes the verdicts on a batch of any instance. Returns whether a claim has ended. */
-    boolean applied(RowUpdate update, long nowNanos) {
+    public boolean applied(RowUpdate update, long nowNanos) {
         TableBatch batch = update.batch();
         if (claims.isEmpty() && !update.result().getVerdictsList().contains(TableResult.Verdict.CONFLICT)) {
             return false;
