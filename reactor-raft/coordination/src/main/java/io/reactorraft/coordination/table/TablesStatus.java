@@ -10,7 +10,7 @@ import java.util.SortedMap;
  * @param bytes what counts against the quota
  * @param rows the number of rows of each table that the group has recorded
  * @param conflicts how often a function of this process had to run again, because another transaction had changed what it read
- * @param isFull whether the quota is used up, or has refused a transaction of this instance in the last minute
+ * @param isFull whether 99% of the quota is used, or it has refused a transaction of this instance in the last minute and no room was made
  * @param isHeapTooSmall whether the rows take more than half of this instance's heap
  * @param unreadableRows up to 100 rows that this instance has failed to read, and that are unchanged since
  */

@@ -29,6 +29,7 @@ final class Batch {
 
     private final long epoch;
     private final long quotaBytes;
+    private final long rowBytes;
     private final List<Outcome<?>> outcomes = new ArrayList<>();
     private final NavigableMap<byte[], Pending> pending = new TreeMap<>(Arrays::compareUnsigned);
     private volatile @Nullable RowSnapshot snapshot;
@@ -48,6 +49,7 @@ final class Batch {
         this.snapshot = snapshot;
         this.epoch = snapshot.epoch();
         this.quotaBytes = quotaBytes;
+        this.rowBytes = snapshot.tree().bytes();
         this.now = now;
         this.nowNanos = nowNanos;
     }
@@ -66,13 +68,17 @@ final class Batch {
         tree = null;
     }
 
+    long rowBytes() {
+        return rowBytes;
+    }
+
     long quotaBytes() {
         return quotaBytes;
     }
 
     /** Returns whether the rows may grow by so much, if they may take this reserve beyond the quota. */
     boolean takeRoom(long growth, long reserveBytes) {
-        boolean fits = growth <= Math.max(0, quotaBytes - snapshot().tree().bytes() - reservedBytes + reserveBytes);
+        boolean fits = growth <= Math.max(0, quotaBytes - rowBytes - reservedBytes + reserveBytes);
         reservedBytes += fits ? Math.max(0, growth) : 0;
         return fits;
     }

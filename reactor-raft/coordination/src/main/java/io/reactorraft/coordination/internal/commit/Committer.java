@@ -233,7 +233,7 @@ public final class Committer {
                 switch (result.getVerdicts(i)) {
                     case COMMITTED -> outcome.tellCaller();
                     case CONFLICT -> losers.add(outcome);
-                    default -> outcome.call().fail(shared.quota.refusal(batch.quotaBytes()));
+                    default -> outcome.call().fail(shared.quota.refusal(batch.quotaBytes(), batch.rowBytes()));
                 }
             }
         } finally {

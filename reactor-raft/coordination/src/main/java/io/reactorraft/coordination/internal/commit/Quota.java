@@ -31,7 +31,7 @@ public final class Quota {
     /** The rest is for the readers' budget, a snapshot that is being written, and the application. */
     static final int SHARE_OF_HEAP = 4;
 
-    /** The alarm stays so long after a refusal, since a refused transaction leaves some room. */
+    /** A large transaction is refused while there is still room. That raises the alarm for so long, unless rows are removed. */
     public static final Duration ALARM_TIME = Duration.ofMinutes(1);
 
     private static final String FULL = "the tables are full: ";
@@ -42,7 +42,9 @@ public final class Quota {
     private final long heapBytes;
     private final LongSupplier clock;
     private volatile boolean isBesideOldMember;
-    private volatile @Nullable Long refusedAtNanos;
+    private volatile @Nullable Refusal latestRefusal;
+
+    private record Refusal(long nanos, long rowBytes) {}
 
     /** The room above the quota for work that frees room. Timers cannot use up that of events, which wait for each other. */
     public enum Reserve {
@@ -127,8 +129,8 @@ public final class Quota {
     }
 
     /** The request is not at fault, so this is no {@link RaftException.Rejected}. */
-    public RaftException refusal(long quotaBytes) {
-        refusedAtNanos = clock.getAsLong();
+    public RaftException refusal(long quotaBytes, long rowBytes) {
+        latestRefusal = new Refusal(clock.getAsLong(), rowBytes);
         return new RaftException.Overloaded(
                 FULL + "their quota is " + quotaBytes + " bytes, for all rows, idempotency keys, timers and events",
                 RETRY_AFTER);
@@ -140,9 +142,13 @@ public final class Quota {
     }
 
     public boolean isFull(RowSnapshot rows) {
-        Long refusedAt = refusedAtNanos;
-        return rows.tree().bytes() >= bytes(rows)
-                || (refusedAt != null && clock.getAsLong() - refusedAt < ALARM_TIME.toNanos());
+        long quotaBytes = bytes(rows);
+        long withSlack = rows.tree().bytes() + quotaBytes / 100;
+        Refusal refusal = latestRefusal;
+        return withSlack >= quotaBytes
+                || (refusal != null
+                        && withSlack >= refusal.rowBytes
+                        && clock.getAsLong() - refusal.nanos < ALARM_TIME.toNanos());
     }
 
     public boolean exceedsHeap(long bytes) {

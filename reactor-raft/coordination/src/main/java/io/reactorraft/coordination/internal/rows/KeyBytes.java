@@ -54,7 +54,7 @@ public final class KeyBytes {
         return bytes.getLong() ^ Long.MIN_VALUE;
     }
 
-    /** @param value as {@link #read} returns it, or an enum constant or a smaller integer */
+    /** Encodes a value as {@link #read} returns it, or an enum constant or a smaller integer. */
     public static byte[] of(KeyColumn column, Object value) {
         return switch (column.getType()) {
             case STRING -> of((String) value);

@@ -39,7 +39,7 @@ record LocalAdmin(
 
     @Override
     public Mono<TablesStatus> status() {
-        return access.local()
+        return access.localAtOnce()
                 .map(rows -> new StatusReader(rows).read(access.quota(), access.conflicts(), unreadable.in(rows)));
     }
 

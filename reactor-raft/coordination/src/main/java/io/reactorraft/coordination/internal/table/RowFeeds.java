@@ -135,9 +135,13 @@ final class RowFeeds implements StateListener {
 
     /** Emits the newest rows that this process has had. It asks the group only if it has had none. */
     Mono<RowSnapshot> lastKnown() {
+        return own().switchIfEmpty(Mono.defer(() -> group.read(Consistency.LINEARIZABLE, _ -> latest)));
+    }
+
+    /** Like {@link #lastKnown}, but completes empty instead of asking. */
+    Mono<RowSnapshot> own() {
         Mono<RowSnapshot> own = Mono.fromSupplier(() -> known);
-        return own.switchIfEmpty(Mono.defer(this::attach).then(own))
-                .switchIfEmpty(Mono.defer(() -> group.read(Consistency.LINEARIZABLE, _ -> latest)));
+        return own.switchIfEmpty(Mono.defer(this::attach).then(own));
     }
 
     /** Completes once the range no longer begins with this row, unchanged. With null, completes once it has a row. */

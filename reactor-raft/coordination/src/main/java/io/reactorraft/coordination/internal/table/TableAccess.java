@@ -49,11 +49,10 @@ final class TableAccess {
         this.watchers = Schedulers.fromExecutor(new PacedExecutor(workers.signals()));
         String id = log.group().id();
         this.writer = newWriter("");
-        this.reader = new Committer(id, withTime(log.linearizable()), Committer.Freshness.AFTER_CALL, shared);
-        // Between two groups in a database, there is no group's time.
-        Mono<Instant> anyTime = Mono.defer(log.group()::time).onErrorResume(_ -> Mono.just(Instant.now()));
-        this.staleReader = new Committer(
-                id, feeds.lastKnown().zipWhen(_ -> anyTime, RowSource.Committed::new), Committer.Freshness.ANY, shared);
+        this.reader =
+                new Committer(id, withTime(Mono.defer(log::linearizable)), Committer.Freshness.AFTER_CALL, shared);
+
+        this.staleReader = new Committer(id, withAnyTime(feeds.lastKnown()), Committer.Freshness.ANY, shared);
     }
 
     /** Returns a queue of its own, with its own threads. Its transactions take turns with the others as those of another instance do. */
@@ -119,7 +118,15 @@ final class TableAccess {
 
     <R> Mono<R> read(Consistency consistency, Function<RowSource, ? extends @Nullable R> function) {
         Committer queue = consistency == Consistency.STALE ? staleReader : reader;
-        return request(_ -> queue.submit(attempt -> function.apply(attempt.committed()), Quota.Reserve.NONE));
+        Mono<R> read = queue.submit(attempt -> function.apply(attempt.committed()), Quota.Reserve.NONE);
+        Mono<R> request = request(_ -> read);
+        // The host holds requests back until the first leader, which a stale read needs only if this replica has no
+        // rows.
+        return consistency == Consistency.STALE
+                ? Mono.fromRunnable(LocalView::requireOutsideFunction)
+                        .then(feeds.own().onErrorComplete().hasElement())
+                        .flatMap(hasRows -> hasRows ? read : request)
+                : request;
     }
 
     /** A subscriber that goes on for long does not keep the rows in the heap through its subscription. */
@@ -139,6 +146,19 @@ final class TableAccess {
     /** Emits the rows of this replica with the group's time. */
     Mono<RowSource.Committed> local() {
         return withTime(log().local());
+    }
+
+    /** Like {@link #local}, but it waits for no group. */
+    Mono<RowSource.Committed> localAtOnce() {
+        return withAnyTime(log().local());
+    }
+
+    /** Before the first leader, and between two groups in a database, this machine's clock stands in for the group's. */
+    private Mono<RowSource.Committed> withAnyTime(Mono<RowSnapshot> rows) {
+        Mono<Instant> ownTime = Mono.fromSupplier(Instant::now);
+        return rows.zipWhen(
+                _ -> Mono.firstWithSignal(log().group().time(), ownTime).onErrorResume(_ -> ownTime),
+                RowSource.Committed::new);
     }
 
     private Mono<RowSource.Committed> withTime(Mono<RowSnapshot> rows) {

@@ -109,12 +109,14 @@ class TableLimitsTest {
                 RaftException.Overloaded.class,
                 "the tables are full: their quota is 10000 bytes");
         assertThat(await(small.admin().status()).isFull()).isTrue();
+        group.skip(Quota.ALARM_TIME);
+        assertThat(await(small.admin().status()).isFull()).isFalse();
+        refused(rows.put("b", "x".repeat(1_000)), RaftException.Overloaded.class, "full");
         complete(texts.put("b", "x".repeat(5_000))); // by an instance with a higher quota
         complete(rows.put("a", "y".repeat(9_000)));
         complete(group.coordination.map("other", Codec.utf8()).put("a", "x".repeat(20_000)));
         assertThat(await(rows.remove("a"))).isTrue();
         complete(rows.put("c", "x".repeat(1_000)));
-        group.skip(Quota.ALARM_TIME);
         assertThat(await(small.admin().status()).isFull()).isFalse();
     }
 

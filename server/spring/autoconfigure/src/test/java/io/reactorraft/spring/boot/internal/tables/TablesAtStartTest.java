@@ -3,6 +3,7 @@ package io.reactorraft.spring.boot.internal.tables;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.reactorraft.Consistency;
 import io.reactorraft.RaftException;
 import io.reactorraft.RaftNode;
 import io.reactorraft.coordination.internal.state.CoordinationState;
@@ -21,9 +22,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,8 +37,10 @@ import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.context.event.ApplicationStartedEvent;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.support.GenericApplicationContext;
@@ -219,6 +224,58 @@ class TablesAtStartTest {
                             .isPresent());
         } finally {
             old.stop().then(upgraded.stop()).block(Soon.LIMIT);
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void staleReadsAndTheStatusDoNotWaitForTheFirstLeader(@TempDir Path directory) throws Exception {
+        String members = "n1=127.0.0.1:" + FreePorts.one() + ",n2=127.0.0.1:" + FreePorts.one();
+        String[] own = {
+            "reactor-raft.id=n1", "reactor-raft.members=" + members, "reactor-raft.data-dir=" + directory.resolve("n1")
+        };
+        Supplier<RaftNode<?, ?>> other = () -> RaftNode.builder("n2")
+                .members(members.split(",", -1))
+                .dataDir(directory.resolve("n2"))
+                .part("coordination", new CoordinationState())
+                .build();
+        RaftNode<?, ?> first = other.get();
+        first.start().block(Soon.LIMIT);
+        try (ConfigurableApplicationContext member = start(lazySeats("seats"), own)) {
+            Table<Integer, Seat> seats = member.getBean(Seats.class).table();
+            // The second write makes the commit of the first durable.
+            seats.put(7, new Seat("Ann")).then(seats.put(8, new Seat("Bob"))).block(Soon.LIMIT);
+        } finally {
+            first.stop().block(Soon.LIMIT);
+        }
+
+        CompletableFuture<ConfigurableApplicationContext> waiting = new CompletableFuture<>();
+        ApplicationListener<ApplicationStartedEvent> started = event -> waiting.complete(event.getApplicationContext());
+        CompletableFuture<ConfigurableApplicationContext> ready = CompletableFuture.supplyAsync(
+                () -> start(lazySeats("seats").andThen(context -> context.addApplicationListener(started)), own),
+                Thread::startVirtualThread);
+        RaftNode<?, ?> returning = other.get();
+        try (ConfigurableApplicationContext alone = waiting.get(Soon.LIMIT.toSeconds(), TimeUnit.SECONDS)) {
+            Tables tables = alone.getBean(Tables.class);
+            Table<Integer, Seat> seats = alone.getBean(Seats.class).table();
+            Soon.until(
+                    "the log is applied",
+                    () -> tables.admin()
+                            .status()
+                            .blockOptional(Soon.LIMIT)
+                            .filter(status -> status.rows().getOrDefault("seats", 0) > 0)
+                            .isPresent());
+            StepVerifier.create(tables.read(
+                            Consistency.STALE, view -> view.get(seats, 7).orElseThrow()))
+                    .expectNext(new Seat("Ann"))
+                    .expectComplete()
+                    .verify(Soon.LIMIT);
+            assertThat(ready).isNotDone();
+
+            returning.start().block(Soon.LIMIT);
+            assertThat(ready).succeedsWithin(Soon.LIMIT);
+        } finally {
+            returning.stop().block(Soon.LIMIT);
         }
     }
 
