@@ -15,12 +15,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
-import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Schedulers;
 
 /** Neither a slow transaction nor the requests beside slow timers wait for ever. */
@@ -51,7 +51,8 @@ class FairnessTest {
         List<CompletableFuture<Void>> writes = new CopyOnWriteArrayList<>();
         complete(tables.execute(tx -> {
             tx.put(numbers, -1, (long) tx.list(numbers.from(0)).size());
-            group.skip(Duration.ofSeconds(1));
+            // The turn follows the earlier runs, so it leaves the last one seconds to spare.
+            group.skip(writes.size() < 2 ? Duration.ofSeconds(2) : Watchdog.SLOW);
             writes.add(start(ownRow));
             if (writes.size() < 3) {
                 writes.getLast().join();
@@ -81,17 +82,18 @@ class FairnessTest {
 
     @Test
     void timersThatBlockHoldUpNeitherRequestsNorOtherClasses() {
-        Sinks.Many<Long> entered = Sinks.many().replay().all();
+        AtomicInteger entered = new AtomicInteger();
+        CompletableFuture<Void> allThreadsBlock = new CompletableFuture<>();
         tables.onTimer(Long.class, (payload, tx) -> {
-            entered.tryEmitNext(payload);
+            group.skip(Watchdog.SLOW);
+            if (entered.incrementAndGet() == Watchdog.MAX_SET_ASIDE) {
+                allThreadsBlock.complete(null);
+            }
             release.join();
         });
         tables.onTimer(String.class, (payload, tx) -> tx.put(numbers, 2, 2L));
         complete(tables.execute(tx -> LongStream.range(0, 100).forEach(i -> tx.after(Duration.ZERO, "slow/" + i, i))));
-        complete(entered.asFlux()
-                .take(Watchdog.MAX_SET_ASIDE)
-                .doOnNext(_ -> group.skip(Watchdog.SLOW))
-                .then());
+        assertThat(allThreadsBlock).succeedsWithin(PATIENCE);
 
         complete(tables.execute(tx -> tx.after(Duration.ZERO, "quick", "")));
         assertThat(await(numbers.watch(2).flatMap(Mono::justOrEmpty).next())).isEqualTo(2);
